@@ -58,11 +58,13 @@ public final class Effects {
      * @return the effects in order; only the halt if there was one, since that drops all others
      */
     public List<Effect> since(int before) {
-        if (out.isEmpty()) {
-            return List.of();
+        boolean halted = !out.isEmpty() && out.get(0) instanceof Effect.Halt;
+        int from = halted ? 0 : before;
+        List<Effect> asked = new ArrayList<>(out.size() - from);
+        for (int i = from; i < out.size(); i++) {
+            asked.add(out.get(i));
         }
-        boolean halted = out.get(0) instanceof Effect.Halt;
-        return List.copyOf(out.subList(halted ? 0 : before, out.size()));
+        return asked;
     }
 
     /** How many messages wait for storage. */

@@ -238,7 +238,9 @@ final class Leader implements Part {
 
     /** Somebody holds more than before, perhaps this replica itself. */
     private Part advance() {
-        maybeCommit();
+        if (state.commit() < state.log.lastIndex()) {
+            maybeCommit();
+        }
         transfer.advance();
         if (!reconfiguration.leaderIsGone()) {
             return this;

@@ -175,6 +175,10 @@ public final class TermRuns {
     }
 
     private int runOf(long index) {
+        if (index >= starts[count - 1]) {
+            // nearly all questions are about the newest term
+            return count - 1;
+        }
         int found = Arrays.binarySearch(starts, 0, count, index);
         return found >= 0 ? found : -found - 2;
     }

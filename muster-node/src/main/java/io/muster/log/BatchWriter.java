@@ -13,6 +13,9 @@ final class BatchWriter {
     /** An image that grows beyond this is written in several calls: 16 MiB. */
     static final int IMAGE_BYTES_MAX = 16 << 20;
 
+    /** As large as the largest block. */
+    private static final byte[] PADDING = new byte[4096];
+
     /**
      * Where the next batch goes.
      *
@@ -114,9 +117,8 @@ final class BatchWriter {
         }
         int payload = image.position() - batchAt - Batch.HEADER;
         int end = segment.align(image.position());
-        while (image.position() < end) {
-            image.put((byte) 0); // the buffer is used again and again, so this is not zero by itself
-        }
+        // the buffer is used again and again, so this is not zero by itself
+        image.put(PADDING, 0, end - image.position());
         batchSeq++;
         Batch header = new Batch(
                 batchSeq,

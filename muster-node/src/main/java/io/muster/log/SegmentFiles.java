@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -32,7 +33,7 @@ final class SegmentFiles {
     }
 
     static String nameOf(long segmentSeq) {
-        return String.format("%s/%016x.seg", DIRECTORY, segmentSeq);
+        return DIRECTORY + "/" + HexFormat.of().toHexDigits(segmentSeq) + ".seg";
     }
 
     /**

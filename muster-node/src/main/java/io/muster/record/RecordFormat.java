@@ -4,6 +4,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -192,7 +193,12 @@ public final class RecordFormat {
      */
     public static int crc(ByteBuffer source, int at, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(source.slice(at, length));
+        if (source.hasArray()) {
+            Objects.checkFromIndexSize(at, length, source.limit());
+            crc.update(source.array(), source.arrayOffset() + at, length);
+        } else {
+            crc.update(source.slice(at, length));
+        }
         return (int) crc.getValue();
     }
 }

@@ -106,8 +106,8 @@ final class MessageFrames {
         FixedPack.seal(target, start);
         if (message instanceof Message.Append append) {
             FixedPack.bin(target, size - FrameKind.APPEND.headerBytes());
-            for (Entry entry : append.entries()) {
-                RecordFormat.put(entry, append.group(), target);
+            for (int i = 0; i < append.entries().size(); i++) {
+                RecordFormat.put(append.entries().get(i), append.group(), target);
             }
         }
     }
@@ -224,9 +224,11 @@ final class MessageFrames {
         frame.get();
         int bytes = frame.getInt();
         // Before the list is made: the count must be one that the bytes can hold.
-        FrameCodec.checkValue(
-                count >= 0 && (long) count * RecordFormat.HEADER <= bytes && (count > 0) == (bytes > 0),
-                "append that claims " + Integer.toUnsignedLong(count) + " records in " + bytes + " bytes");
+        if (count < 0 || (long) count * RecordFormat.HEADER > bytes || (count > 0) != (bytes > 0)) {
+            throw new FrameException(
+                    FrameException.Reason.BAD_VALUE,
+                    "append that claims " + Integer.toUnsignedLong(count) + " records in " + bytes + " bytes");
+        }
         List<Entry> entries = records(frame, head, prev, count, limits);
         return new Message.Append(
                 head.group(), head.from(), head.to(), head.term(), head.request(), prev, commit, entries);
