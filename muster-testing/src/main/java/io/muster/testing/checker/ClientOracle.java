@@ -82,6 +82,10 @@ public final class ClientOracle {
                 ? new Effect(index, -1, -1, serial, sets, before)
                 : new Effect(index, attempt.client(), attempt.key(), serial, sets, before);
         Effect known = history.of(serial);
+        if (effect.equals(known)) {
+            // judged when the first replica did the very same; what callers are told later is held against it then
+            return;
+        }
         for (CallChecker each : all) {
             each.executed(node, effect, known);
         }

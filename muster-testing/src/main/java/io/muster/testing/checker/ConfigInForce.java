@@ -84,7 +84,7 @@ final class ConfigInForce implements Checker {
             log.clear();
             log.addLast(new Placed(index, members));
         }
-        if (log.size() > 1) {
+        if (index > node.status().commit() && node.led()) {
             demandOneChange(node, log);
         }
     }
@@ -104,7 +104,7 @@ final class ConfigInForce implements Checker {
         for (Placed each : log) {
             open += each.index > known ? 1 : 0;
         }
-        if (open > 1 && node.led()) {
+        if (open > 1) {
             throw new InvariantViolation(id(), node.name() + " leads with " + open + " uncommitted configurations");
         }
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class SimNode {
     private final SimClock clock;
     private final List<SimReplica> replicas = new ArrayList<>();
     // in the order in which production has numbered them for the first time
-    private final List<Integer> ids = new ArrayList<>();
+    private int[] ids = {};
     private int incarnation;
     private boolean starting;
     private boolean stopping;
@@ -128,16 +129,16 @@ public final class SimNode {
 
     /** The replica with an id of production, which first names its groups in their order, then those it has made. */
     SimReplica replica(int id) {
-        for (int i = 0; i < ids.size(); i++) {
-            if (ids.get(i) == id) {
+        for (int i = 0; i < ids.length; i++) {
+            if (ids[i] == id) {
                 return replicas.get(i);
             }
         }
-        if (ids.size() == replicas.size()) {
+        if (ids.length == replicas.size()) {
             return world.created(id).replica(index);
         }
-        ids.add(id);
-        return replicas.get(ids.size() - 1);
+        ids = IntStream.concat(IntStream.of(ids), IntStream.of(id)).toArray();
+        return replicas.get(ids.length - 1);
     }
 
     /**

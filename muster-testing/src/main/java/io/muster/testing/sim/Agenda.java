@@ -1,0 +1,87 @@
+package io.muster.testing.sim;
+
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is to happen, the earliest first; of the same time the one with the smaller tie, and of the same tie the one
+ * that came first. Most events are among the very next when they are added, so those stand in a chain, where taking
+ * one is a single step. Only what would stand far back there goes into a heap.
+ */
+final class Agenda {
+    private static final int NEAR = 16;
+
+    private static final class Event {
+        private final long time;
+        // the tie above, the low half of the number of the event below it
+        private final long order;
+        private final Runnable action;
+        private @Nullable Event next;
+
+        Event(long time, long order, Runnable action) {
+            this.time = time;
+            this.order = order;
+            this.action = action;
+        }
+
+        boolean before(Event other) {
+            return time < other.time || (time == other.time && order < other.order);
+        }
+    }
+
+    private static final Comparator<Event> ORDER =
+            (a, b) -> a.time == b.time ? Long.compare(a.order, b.order) : Long.compare(a.time, b.time);
+
+    private final PriorityQueue<Event> far = new PriorityQueue<>(ORDER);
+    // the earliest of all, and the head of the chain
+    private @Nullable Event first;
+    private int number;
+
+    boolean isEmpty() {
+        return first == null;
+    }
+
+    /** Time of the earliest event; there must be one. */
+    long firstTime() {
+        return Objects.requireNonNull(first).time;
+    }
+
+    void add(long time, int tie, Runnable action) {
+        Event event = new Event(time, ((long) tie << 32) | (number++ & 0xFFFF_FFFFL), action);
+        Event at = first;
+        if (at == null || event.before(at)) {
+            push(event);
+            return;
+        }
+        for (int i = 0; i < NEAR; i++) {
+            Event next = at.next;
+            if (next == null || event.before(next)) {
+                event.next = next;
+                at.next = event;
+                return;
+            }
+            at = next;
+        }
+        far.add(event);
+    }
+
+    /** Takes the earliest event; there must be one. */
+    Runnable removeFirst() {
+        Event taken = Objects.requireNonNull(first);
+        first = taken.next;
+        // or one that has grown old would keep all later ones from being collected
+        taken.next = null;
+        Event other = far.peek();
+        if (other != null && (first == null || other.before(first))) {
+            push(far.remove());
+        }
+        return taken.action;
+    }
+
+    private void push(Event earliest) {
+        earliest.next = first;
+        first = earliest;
+    }
+}
