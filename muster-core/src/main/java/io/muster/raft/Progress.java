@@ -22,6 +22,8 @@ final class Progress {
     private boolean probeSent;
     // number of the newest request when the match was last confirmed: later ones find at least that much there
     private long confirmedAt;
+    // number of the newest request when it was last found to have lost entries
+    private long lostAt;
     // match at the latest answer to a heartbeat
     private long matchAtBeat = -1;
     // end of the first snapshot that it was offered, 0 once it was level again
@@ -156,8 +158,17 @@ final class Progress {
         return prevIndex > 0 && prevIndex <= match && request > confirmedAt;
     }
 
-    /** What it had acknowledged counts no more. */
-    void lost() {
+    /**
+     * Whether an acknowledgement may be from before a loss (B35). One without a request tells of a snapshot, so of
+     * nothing but what is committed.
+     */
+    boolean isOutdated(long request) {
+        return request != 0 && request <= lostAt;
+    }
+
+    /** What it had acknowledged counts no more; so many requests had been sent when that was found. */
+    void lost(long requests) {
+        lostAt = requests;
         match = 0;
         offered = 0;
         matchAtBeat = -1;

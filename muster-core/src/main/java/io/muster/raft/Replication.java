@@ -137,11 +137,14 @@ final class Replication {
     }
 
     void replied(Progress from, Message.AppendReply reply) {
+        if (reply.accepted() && from.isOutdated(reply.request())) {
+            return;
+        }
         if (reply.accepted()) {
             from.matched(reply.match(), request);
         } else if (from.hasLost(reply.request(), reply.match())) {
             // only a disk that has lost what it had confirmed does that; a learner may begin anew, a voter may not
-            from.lost();
+            from.lost(request);
             from.probe(state.log.lastAtOrBelow(reply.hint()).index() + 1);
             if (state.electorate().contains(from.peer)) {
                 state.effects.add(new Effect.Distrust(from.peer, reply.match()));

@@ -395,4 +395,26 @@ class LeaderTest {
         assertEquals(0, toSecond(noticed).prev().index());
         assertEquals(0, leader.replica.status().peers().getFirst().match());
     }
+
+    @Test
+    @Tag("B35")
+    void anAcknowledgementFromBeforeALossCommitsNothing() {
+        Probe leader = leader();
+        leader.receive(leader.ack(2, 1));
+        Message.Append first = toSecond(leader.step(propose(100)));
+        Message.Append second = toSecond(leader.step(propose(101)));
+        leader.sync();
+        Message.Append anew = toSecond(leader.receive(rejects(first, EntryId.ZERO)));
+
+        leader.receive(accepts(second));
+        assertEquals(1, leader.replica.status().commit(), "only the leader holds the others");
+
+        leader.receive(accepts(anew));
+        assertEquals(3, leader.replica.status().commit());
+    }
+
+    private static Message.AppendReply accepts(Message.Append request) {
+        long match = request.entries().getLast().index();
+        return new Message.AppendReply(GROUP, 2, 1, request.term(), request.request(), true, match, EntryId.ZERO);
+    }
 }

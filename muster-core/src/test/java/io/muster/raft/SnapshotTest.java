@@ -317,4 +317,17 @@ class SnapshotTest {
                 4,
                 messages(follower.sync(), Message.AppendReply.class).getFirst().match());
     }
+
+    @Test
+    @Tag("B55")
+    void aSnapshotIsOfferedWithTheMembersOfItsLastEntry() {
+        Probe leader = leader();
+        leader.step(new Input.MembershipAsked(
+                1, List.of(new Membership.Change(4, Membership.Standing.LEARNER, Payload.EMPTY))));
+        assertEquals(6, leader.replica.status().membershipIndex());
+        leader.step(new Input.SnapshotTaken(mark(5, 1), 0));
+        assertEquals(
+                mark(5, 1),
+                messages(beaten(leader), Message.SnapshotOffer.class).getFirst().mark());
+    }
 }

@@ -58,6 +58,7 @@ final class Fingerprint {
             "Progress.contact",
             // counts requests, which have no numbers here
             "Progress.confirmedAt",
+            "Progress.lostAt",
             "Pending.since",
             // made canonical at the border of the node
             "Candidate.round",
