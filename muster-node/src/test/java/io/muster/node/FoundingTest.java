@@ -11,6 +11,8 @@ import io.muster.NoQuorumException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
+import io.muster.raft.Entry;
+import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -95,11 +97,22 @@ class FoundingTest extends WithCluster {
     void aLaterEditOfThePeersChangesNoVoters() {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
+        // the first entry has ids only; the addresses follow when the leader has met everybody
+        Await.until("the log of n1 has all addresses", () -> cluster.running().stream()
+                .anyMatch(this::hasToldAddresses));
         cluster.converge();
         cluster.stop(0);
         cluster.with("muster.peers", "");
         Cluster.Member edited = cluster.start(0);
         assertEquals(3, edited.status().members().size());
         assertEquals(2, edited.write("y"), "the log says where the others are");
+    }
+
+    private boolean hasToldAddresses(Cluster.Member sender) {
+        Entry sent = sender.gate().configuration;
+        return sent != null
+                && cluster.get(0).status().appliedIndex() >= sent.index()
+                && Membership.decode(sent.payload()).members().stream()
+                        .noneMatch(member -> Profile.of(member).address().isEmpty());
     }
 }

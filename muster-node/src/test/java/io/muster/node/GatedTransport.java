@@ -1,5 +1,7 @@
 package io.muster.node;
 
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
 import io.muster.raft.Message;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.PeerAddress;
@@ -7,6 +9,7 @@ import io.muster.transport.Transport;
 import io.muster.wire.Call;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Real sockets with switches: lets a test cut a node off, lose its answers, or kill its loop. */
 final class GatedTransport implements Transport {
@@ -17,6 +20,9 @@ final class GatedTransport implements Transport {
     volatile Predicate<Call> loses = call -> false;
     /** The next turn of the loop dies. */
     volatile boolean dies;
+
+    /** The newest configuration that it has sent. */
+    volatile @Nullable Entry configuration;
 
     GatedTransport(Transport sockets) {
         this.sockets = sockets;
@@ -32,6 +38,11 @@ final class GatedTransport implements Transport {
 
     @Override
     public boolean send(Message message) {
+        if (message instanceof Message.Append append) {
+            append.entries().stream()
+                    .filter(entry -> entry.kind() == EntryKind.CONFIG)
+                    .forEach(entry -> configuration = entry);
+        }
         return cut || sockets.send(message);
     }
 
