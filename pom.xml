@@ -54,6 +54,7 @@
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <weld-junit5.version>4.0.3.Final</weld-junit5.version>

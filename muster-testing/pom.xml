@@ -18,7 +18,7 @@
     <module.name>io.muster.testing</module.name>
     <test.jvms>2</test.jvms>
     <!-- simulations make much garbage and keep little: the simplest collector costs them least -->
-    <test.jvm.args>-Xms1g -Xmx1g -Xmn600m -XX:+UseSerialGC -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
+    <test.jvm.args>-Xms1g -Xmx1g -Xmn600m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>
@@ -62,6 +62,12 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <version>${jqwik.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -74,6 +80,10 @@
           <execution>
             <!-- In a JVM of its own, as users would start it. -->
             <id>speed-of-the-simulator</id>
+            <configuration>
+              <!-- As bench.sh has them, so that both figures are one. -->
+              <argLine>-XX:+UseSerialGC -Xms1g -Xmn200m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch</argLine>
+            </configuration>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>

@@ -6,71 +6,89 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.linear.Histories.Kind;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.statistics.Statistics;
+import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Properties over histories drawn from seeds; a failure prints the seed and the history. */
+/** Properties over histories that jqwik draws; it takes operations out of one that fails while it still does. */
 class GeneratedHistoriesTest {
-    private static final int[] UNKNOWN_PERCENT = {0, 0, 2, 10};
+    /** A legal history, and a source of chance for whoever spoils it. */
+    record Drawn(Kind kind, List<Operation> operations, long chance) {}
 
-    private static List<Operation> legal(Kind kind, long seed, int countMax) {
-        SplittableRandom random = new SplittableRandom(~seed);
-        int count = 1 + random.nextInt(countMax);
-        int unknown = UNKNOWN_PERCENT[random.nextInt(UNKNOWN_PERCENT.length)];
-        return Histories.legal(kind, seed, count, unknown, 1 + random.nextInt(4));
+    @Provide
+    Arbitrary<Drawn> histories() {
+        return drawn(150, Arbitraries.of(0, 2, 10));
+    }
+
+    /** To refuse one takes the whole search. */
+    @Provide
+    Arbitrary<Drawn> middlingHistories() {
+        return drawn(100, Arbitraries.of(0, 2, 10));
+    }
+
+    /** Short enough for all orders to be tried. */
+    @Provide
+    Arbitrary<Drawn> shortHistories() {
+        return drawn(6, Arbitraries.integers().between(0, 30));
+    }
+
+    private static Arbitrary<Drawn> drawn(int countMax, Arbitrary<Integer> unknownPercent) {
+        Arbitrary<Long> chance = Arbitraries.randomValue(Random::nextLong);
+        Arbitrary<List<Long>> operations =
+                chance.list().ofMinSize(2).ofMaxSize(countMax).withSizeDistribution(RandomDistribution.uniform());
+        return Combinators.combine(
+                        Arbitraries.of(Kind.class),
+                        operations,
+                        unknownPercent,
+                        Arbitraries.integers().between(1, 4),
+                        chance)
+                .as((kind, seeds, unknown, overlap, spoiling) -> {
+                    List<SplittableRandom> chances =
+                            seeds.stream().map(SplittableRandom::new).toList();
+                    return new Drawn(kind, Histories.legal(kind, chances, unknown, overlap), spoiling);
+                });
     }
 
     private static Verdict judge(Kind kind, List<Operation> operations) {
         return Linearizability.check(kind.model(), new History(operations));
     }
 
-    private static String shown(Kind kind, long seed, List<Operation> operations, Verdict verdict) {
-        return kind + ", seed " + seed + ": " + verdict.text() + "\n" + new History(operations);
+    private static String shown(List<Operation> operations, Verdict verdict) {
+        return verdict.text() + "\n" + new History(operations);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void legalHistoriesAreAccepted(Kind kind) {
-        for (long seed = 0; seed < 300; seed++) {
-            List<Operation> operations = legal(kind, seed, 150);
-            Verdict verdict = judge(kind, operations);
-            long shownSeed = seed;
-            assertInstanceOf(Verdict.Linearizable.class, verdict, () -> shown(kind, shownSeed, operations, verdict));
-        }
+    @Property(tries = 1_200, seed = "1")
+    void legalHistoriesAreAccepted(@ForAll("histories") Drawn legal) {
+        Verdict verdict = judge(legal.kind, legal.operations);
+        assertInstanceOf(Verdict.Linearizable.class, verdict, () -> shown(legal.operations, verdict));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void illegalHistoriesAreRefused(Kind kind) {
-        Map<Mutation, Integer> refused = new EnumMap<>(Mutation.class);
-        for (long seed = 0; seed < 150; seed++) {
-            List<Operation> operations = legal(kind, seed, 100);
-            for (Mutation mutation : Mutation.values()) {
-                List<Operation> mutated = mutation.apply(kind, operations, new SplittableRandom(seed));
-                if (mutated == null) {
-                    continue;
-                }
-                Verdict verdict = judge(kind, mutated);
-                String name = mutation + " of " + seed;
-                assertInstanceOf(
-                        Verdict.Violation.class, verdict, () -> name + " " + shown(kind, -1, mutated, verdict));
-                refused.merge(mutation, 1, Integer::sum);
+    @Property(tries = 600, seed = "2")
+    @StatisticsReport(onFailureOnly = true)
+    void illegalHistoriesAreRefused(@ForAll("middlingHistories") Drawn legal) {
+        for (Mutation mutation : Mutation.values()) {
+            List<Operation> mutated = mutation.apply(legal.kind, legal.operations, new SplittableRandom(legal.chance));
+            if (mutated != null) {
+                Verdict verdict = judge(legal.kind, mutated);
+                assertInstanceOf(Verdict.Violation.class, verdict, () -> mutation + ": " + shown(mutated, verdict));
+                Statistics.collect(legal.kind, mutation);
             }
         }
-        Map<Mutation, Integer> rare = new EnumMap<>(Mutation.class);
-        for (Mutation mutation : possible(kind)) {
-            if (refused.getOrDefault(mutation, 0) < 30) {
-                rare.put(mutation, refused.getOrDefault(mutation, 0));
+        Statistics.coverage(seen -> {
+            for (Kind kind : Kind.values()) {
+                possible(kind).forEach(mutation -> seen.check(kind, mutation).count(times -> times >= 30));
             }
-        }
-        assertEquals(Map.of(), rare, "mutations that were too rare to prove anything");
+        });
     }
 
     private static List<Mutation> possible(Kind kind) {
@@ -89,30 +107,27 @@ class GeneratedHistoriesTest {
         };
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void everyVerdictIsThatOfTheDefinition(Kind kind) {
-        Map<Boolean, Integer> seen = new TreeMap<>();
-        for (long seed = 0; seed < 1_500; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            List<Operation> operations = new ArrayList<>(
-                    Histories.legal(kind, seed, 2 + random.nextInt(5), random.nextInt(30), 1 + random.nextInt(3)));
-            for (int i = random.nextInt(3); i > 0; i--) {
-                swapAnswer(operations, random);
-            }
-            boolean expected = BruteForce.linearizable(kind.model(), operations);
-            Verdict verdict = judge(kind, operations);
-            long shownSeed = seed;
-            assertEquals(
-                    expected,
-                    verdict instanceof Verdict.Linearizable,
-                    () -> shown(kind, shownSeed, operations, verdict));
-            if (verdict instanceof Verdict.Violation violation) {
-                demandTrue(kind.model(), operations, violation);
-            }
-            seen.merge(expected, 1, Integer::sum);
+    @Property(tries = 6_000, seed = "3")
+    @StatisticsReport(onFailureOnly = true)
+    void everyVerdictIsThatOfTheDefinition(@ForAll("shortHistories") Drawn legal) {
+        SplittableRandom random = new SplittableRandom(legal.chance);
+        List<Operation> operations = new ArrayList<>(legal.operations);
+        for (int i = random.nextInt(3); i > 0; i--) {
+            swapAnswer(operations, random);
         }
-        assertTrue(Math.min(seen.getOrDefault(true, 0), seen.getOrDefault(false, 0)) > 200, seen::toString);
+        boolean expected = BruteForce.linearizable(legal.kind.model(), operations);
+        Verdict verdict = judge(legal.kind, operations);
+        assertEquals(expected, verdict instanceof Verdict.Linearizable, () -> shown(operations, verdict));
+        if (verdict instanceof Verdict.Violation violation) {
+            demandTrue(legal.kind.model(), operations, violation);
+        }
+        Statistics.collect(legal.kind, expected);
+        Statistics.coverage(seen -> {
+            for (Kind kind : Kind.values()) {
+                seen.check(kind, true).count(times -> times > 200);
+                seen.check(kind, false).count(times -> times > 200);
+            }
+        });
     }
 
     /**
@@ -157,13 +172,10 @@ class GeneratedHistoriesTest {
         return operation.outcome() instanceof Outcome.Ok ok ? ok.value() : null;
     }
 
-    @Test
-    void whatAFileKeepsIsJudgedAlike() {
-        for (Kind kind : Kind.values()) {
-            List<Operation> operations = legal(kind, 4, 200);
-            assertEquals(
-                    operations,
-                    History.parse(new History(operations).toString()).operations());
-        }
+    @Property(tries = 100, seed = "4")
+    void whatAFileKeepsIsJudgedAlike(@ForAll("histories") Drawn legal) {
+        assertEquals(
+                legal.operations,
+                History.parse(new History(legal.operations).toString()).operations());
     }
 }

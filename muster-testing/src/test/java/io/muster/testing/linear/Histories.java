@@ -1,6 +1,7 @@
 package io.muster.testing.linear;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +30,14 @@ final class Histories {
         }
     }
 
-    private final SplittableRandom random;
     private final Kind kind;
     private final int spread;
     private final int unknownPercent;
     private int lastValue;
 
-    private Histories(Kind kind, long seed, int unknownPercent, int overlap) {
+    private Histories(Kind kind, int unknownPercent, int overlap) {
         this.kind = kind;
-        this.random = new SplittableRandom(seed);
+
         this.spread = GAP * overlap;
         this.unknownPercent = unknownPercent;
     }
@@ -50,48 +50,53 @@ final class Histories {
      * @param overlap how many others each one overlaps, more or less; a few overlap ten times as many
      */
     static List<Operation> legal(Kind kind, long seed, int count, int unknownPercent, int overlap) {
-        Histories histories = new Histories(kind, seed, unknownPercent, overlap);
-        return histories.draw(kind.model(), count);
+        return legal(kind, Collections.nCopies(count, new SplittableRandom(seed)), unknownPercent, overlap);
     }
 
-    private <S> List<Operation> draw(Model<S> model, int count) {
+    /** The same with a source of chance for each operation: without some of them it is still legal. */
+    static List<Operation> legal(Kind kind, List<SplittableRandom> chances, int unknownPercent, int overlap) {
+        return new Histories(kind, unknownPercent, overlap).draw(kind.model(), chances);
+    }
+
+    private <S> List<Operation> draw(Model<S> model, List<SplittableRandom> chances) {
         List<Operation> operations = new ArrayList<>();
         S state = model.initial();
-        for (int i = 1; i <= count; i++) {
-            Action action = action(model.step(state, probe()).answer());
+        for (int i = 1; i <= chances.size(); i++) {
+            SplittableRandom random = chances.get(i - 1);
+            Action action = action(random, model.step(state, probe()).answer());
             long moment = (long) i * GAP;
             int fate = random.nextInt(100);
             if (fate < unknownPercent) {
-                operations.add(failed(i, action, moment));
+                operations.add(failed(random, i, action, moment));
                 continue;
             }
             Model.Step<S> step = model.step(state, action);
             if (fate < 2 * unknownPercent) {
                 boolean tookEffect = random.nextBoolean();
-                operations.add(unknown(i, action, moment));
+                operations.add(unknown(random, i, action, moment));
                 state = tookEffect ? step.state() : state;
                 continue;
             }
             state = step.state();
-            operations.add(
-                    new Operation(i, action, moment - stretch(), moment + stretch(), new Outcome.Ok(step.answer())));
+            operations.add(new Operation(
+                    i, action, moment - stretch(random), moment + stretch(random), new Outcome.Ok(step.answer())));
         }
         return operations;
     }
 
-    private long stretch() {
+    private long stretch(SplittableRandom random) {
         // mostly short, sometimes so long that it spans many others
         return random.nextInt(random.nextInt(10) == 0 ? 10 * spread : spread);
     }
 
-    private Operation failed(int process, Action action, long moment) {
-        return new Operation(process, action, moment - stretch(), moment + stretch(), new Outcome.Failed());
+    private Operation failed(SplittableRandom random, int process, Action action, long moment) {
+        return new Operation(process, action, moment - stretch(random), moment + stretch(random), new Outcome.Failed());
     }
 
     /** Its effect is at the moment or never; its caller may have given up before, after, or not at all. */
-    private Operation unknown(int process, Action action, long moment) {
-        long called = moment - 10 * stretch();
-        long returned = random.nextInt(3) == 0 ? Operation.NEVER : called + stretch();
+    private Operation unknown(SplittableRandom random, int process, Action action, long moment) {
+        long called = moment - 10 * stretch(random);
+        long returned = random.nextInt(3) == 0 ? Operation.NEVER : called + stretch(random);
         return new Operation(process, action, called, returned, new Outcome.Unknown());
     }
 
@@ -99,7 +104,7 @@ final class Histories {
         return Action.of(kind == Kind.REGISTER || kind == Kind.LIST ? "read" : "get", "k");
     }
 
-    private Action action(@Nullable String present) {
+    private Action action(SplittableRandom random, @Nullable String present) {
         String value = "v" + ++lastValue;
         String expected = present == null || random.nextInt(3) == 0 ? "v" + random.nextInt(1, lastValue + 1) : present;
         int dice = random.nextInt(10);
