@@ -41,16 +41,19 @@ final class Aftermath {
     private static final long CATCH_UP = 10 * PATIENCE;
 
     private static final long STEP = 50_000;
-    /** Calls and bytes of one node: a few callers wait there, each with some attempts of a few kilobytes. */
-    private static final long UNDER_WAY_MAX = 1 << 20;
+    /** Of each caller at one node: the present attempt, and some that it has given up while the node stood still. */
+    private static final long CALLS_MAX = 4;
+
+    /** More than the largest command of any caller. */
+    private static final long CALL_BYTES = 4 << 10;
 
     private final SimWorld world;
     private final List<ClientOracle> oracles;
     private final Workload load;
     private final List<SimNode> core;
-    private final boolean allVote;
+
     private final List<List<NodeView>> groups;
-    private final NothingRetained retained = new NothingRetained(UNDER_WAY_MAX);
+    private final NothingRetained retained;
     private final SteadyProgress progress;
     private final long healed;
 
@@ -58,10 +61,9 @@ final class Aftermath {
      * The faults have just ended.
      *
      * @param core the nodes that work from now on
-     * @param allVote whether nobody has taken a vote away on purpose
      */
-    Aftermath(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> core, boolean allVote) {
-        this.allVote = allVote;
+    Aftermath(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> core) {
+
         this.world = world;
         this.oracles = oracles;
         this.load = load;
@@ -69,6 +71,9 @@ final class Aftermath {
         this.groups = IntStream.range(0, world.groups().size())
                 .mapToObj(group -> core.stream().map(node -> node.view(group)).toList())
                 .toList();
+        // the node is a caller as well: it opens sessions, and keeps the catalogue
+        long calls = CALLS_MAX * (load.clients() + 1);
+        this.retained = new NothingRetained(calls, calls * CALL_BYTES);
         this.healed = now();
         this.progress = new SteadyProgress(healed, achieved());
     }
@@ -86,7 +91,7 @@ final class Aftermath {
         runUntil(Math.max(healed + CALM, now() + CALM / 2));
         await(new JointLeft(groups), PATIENCE);
         Goal votes = new LossMadeGood(groups);
-        boolean all = !allVote || comes(votes, PATIENCE);
+        boolean all = comes(votes, PATIENCE);
         await(fresh, PATIENCE);
         load.stop();
         await(new CallsEnd(load::idle), PATIENCE);

@@ -316,14 +316,14 @@ public final class SwarmRun {
         // a deleted group takes nobody in again who has lost his data, so its last majority may need anybody
         boolean orphans = tenants != null && world.counts().of("disk: directories wiped") > 0;
         List<SimNode> core = swarm.heal(churn != null || witness || orphans);
-        boolean allVote = churn == null || churn.settle(core);
-        if (churn != null && allVote && !witness) {
-            core = swarm.leaveSome();
+        if (churn != null) {
+            churn.settle(core);
+            core = witness ? core : swarm.leaveSome();
         }
         if (tenants != null) {
             tenants.settle(core);
         }
-        new Aftermath(world, oracles, load, core, allVote).judge();
+        new Aftermath(world, oracles, load, core).judge();
         world.trace().mix(world.scheduler().ran());
         return new Result(
                 replay.seed(),

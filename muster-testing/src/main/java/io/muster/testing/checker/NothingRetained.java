@@ -1,7 +1,6 @@
 package io.muster.testing.checker;
 
 import io.muster.raft.InvariantViolation;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -9,17 +8,18 @@ import java.util.Map;
  * own callers never exceeds a bound, and is 0 when nobody calls.
  */
 public final class NothingRetained implements Invariant {
-    private static final List<String> GAUGES = List.of("muster_inflight_bytes", "muster_queue_length");
-
-    private final long bound;
+    private final long calls;
+    private final long bytes;
 
     /**
      * Knows how much may be under way.
      *
-     * @param bound most that any gauge may show
+     * @param calls how many calls of one node
+     * @param bytes how many bytes of them
      */
-    public NothingRetained(long bound) {
-        this.bound = bound;
+    public NothingRetained(long calls, long bytes) {
+        this.calls = calls;
+        this.bytes = bytes;
     }
 
     @Override
@@ -34,7 +34,7 @@ public final class NothingRetained implements Invariant {
      * @param metrics what the node shows
      */
     public void bounded(String node, Map<String, Long> metrics) {
-        demand(node, metrics, bound);
+        demand(node, metrics, calls, bytes);
     }
 
     /**
@@ -44,15 +44,18 @@ public final class NothingRetained implements Invariant {
      * @param metrics what the node shows
      */
     public void idle(String node, Map<String, Long> metrics) {
-        demand(node, metrics, 0);
+        demand(node, metrics, 0, 0);
     }
 
-    private void demand(String node, Map<String, Long> metrics, long most) {
-        for (String gauge : GAUGES) {
-            Long value = metrics.get(gauge);
-            if (value == null || value < 0 || value > most) {
-                throw new InvariantViolation(id(), node + " shows " + gauge + " " + value + ", expected 0 to " + most);
-            }
+    private void demand(String node, Map<String, Long> metrics, long callsMax, long bytesMax) {
+        demand(node, metrics, "muster_queue_length", callsMax);
+        demand(node, metrics, "muster_inflight_bytes", bytesMax);
+    }
+
+    private void demand(String node, Map<String, Long> metrics, String gauge, long most) {
+        Long value = metrics.get(gauge);
+        if (value == null || value < 0 || value > most) {
+            throw new InvariantViolation(id(), node + " shows " + gauge + " " + value + ", expected 0 to " + most);
         }
     }
 }

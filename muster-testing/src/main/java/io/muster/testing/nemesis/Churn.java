@@ -4,6 +4,7 @@ import io.muster.Administration;
 import io.muster.MemberChange;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.raft.InvariantViolation;
 import io.muster.raft.Status;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
@@ -148,14 +149,16 @@ public final class Churn {
      * Gives everybody a vote again, now that the faults are over.
      *
      * @param core the nodes that work
-     * @return whether all of them vote now
+     * @throws InvariantViolation if nobody leads within ten election timeouts (L1), or it cannot be done (L8)
      */
-    public boolean settle(List<SimNode> core) {
+    public void settle(List<SimNode> core) {
         List<MemberChange> all = world.nodes().stream()
                 .map(node -> MemberChange.promote(node.name()))
                 .toList();
+        long ledBy = world.scheduler().now() + 10 * world.options().electionMicros();
         // what was asked for over a slow link may come late, and undo what follows
         world.scheduler().runUntil(world.scheduler().now() + LATE_MICROS);
+        awaitLeaders(core, ledBy);
         boolean done = false;
         for (int i = 0; i < LAST_TRIES && !done; i++) {
             for (SimNode node : core) {
@@ -164,7 +167,32 @@ public final class Churn {
             done = ask(core.get(i % core.size()), admin -> admin.change(all, LAST_PATIENCE));
             world.scheduler().runUntil(world.scheduler().now() + LAST_PAUSE_MICROS);
         }
-        return done;
+        if (!done) {
+            throw new InvariantViolation(
+                    "L8", "all are healed, but " + LAST_TRIES + " tries have not given everybody a vote: " + core);
+        }
+    }
+
+    /** Not everybody can follow yet: some are no members. */
+    private void awaitLeaders(List<SimNode> core, long end) {
+        for (int group = 0; group < world.groups().size(); group++) {
+            while (!isLed(core, group)) {
+                if (!world.scheduler().runNext(end)) {
+                    throw new InvariantViolation("L1", "all are healed, but no majority follows a leader: " + core);
+                }
+            }
+        }
+    }
+
+    private static boolean isLed(List<SimNode> core, int group) {
+        return core.stream().filter(node -> node.leads(group)).anyMatch(leader -> leader.view(group)
+                .status()
+                .membership()
+                .electorate()
+                .decidedBy(voter -> core.stream()
+                        .anyMatch(node -> node.key() == voter
+                                && node.running()
+                                && node.view(group).status().leader() == leader.key())));
     }
 
     /** A node may have been removed without anybody having heard of it, or not from all groups before the deadline. */

@@ -114,10 +114,10 @@ class LivenessTest {
 
     @Test
     void l7NothingIsRetainedAndNothingGrowsWithoutBound() {
-        NothingRetained retained = new NothingRetained(1_000);
+        NothingRetained retained = new NothingRetained(3, 1_000);
         retained.bounded("n1", metrics(1_000, 3));
         breaks("L7", () -> retained.bounded("n1", metrics(1_001, 3)));
-        breaks("L7", () -> retained.bounded("n1", metrics(0, 1_001)));
+        breaks("L7", () -> retained.bounded("n1", metrics(0, 4)));
         retained.idle("n1", metrics(0, 0));
         breaks("L7", () -> retained.idle("n1", metrics(1, 0)));
         breaks("L7", () -> retained.idle("n1", metrics(0, 1)));
