@@ -45,5 +45,9 @@ if grep -q 'COMPILATION ERROR' "$log"; then
     echo "$2 does not compile without $1; see $log" >&2
     exit 2
 fi
+if ! grep -qE 'Tests run:.*(Failures|Errors): [1-9]' "$log"; then
+    echo "the build failed before $2 could; see $log" >&2
+    exit 2
+fi
 grep -E 'ERROR.*(Tests run|Test\.|:[0-9]+ )' "$log" | head -5
 echo "as it was before $1: $2 fails"

@@ -1,7 +1,10 @@
 package io.muster.example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.process.Report;
 import io.muster.testing.process.Run;
 import io.muster.testing.process.nemesis.FlippedBit;
 import io.muster.testing.process.nemesis.Garbage;
@@ -17,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -38,7 +43,12 @@ class BlackBoxIT {
         try (ProcessCluster cluster = ProcessCluster.start(3, directory, ExampleNodes.command());
                 Run run = Run.start(name, cluster, Run.Load.USUAL, Workloads.all())) {
             run.strikeFor(time, nemeses);
-            System.out.println(run.finish());
+            Report report = run.finish();
+            System.out.println(report);
+            // none of these needs root or a tool, so none may be skipped
+            assertEquals(
+                    nemeses.stream().map(Nemesis::kind).collect(Collectors.toSet()),
+                    report.faults().keySet());
         }
     }
 
@@ -49,7 +59,7 @@ class BlackBoxIT {
 
     @Test
     void partitions() {
-        run("partition", USUAL, List.of(new Partition(Form.ISOLATE_LEADER), new Partition(Form.BRIDGE)));
+        run("partition", USUAL, Stream.of(Form.values()).map(Partition::new).toList());
     }
 
     @Test
@@ -58,8 +68,12 @@ class BlackBoxIT {
     }
 
     @Test
-    void strangersAndRottenBits() {
-        run("garbage, flipped bit", ONCE, List.of(new Garbage(30), new FlippedBit(0.1)));
+    void strangersBadLinksAndRottenBits() {
+        Nemesis slow = new SlowLinks(Target.LEADER, Duration.ofMillis(30), 200_000);
+        run(
+                "garbage, bad links, flipped bit",
+                ONCE,
+                List.of(new Garbage(30), slow, new ResetStorm(6), new FlippedBit(0.1)));
     }
 
     @Test

@@ -100,10 +100,14 @@ class MutationGateTest {
         assertTrue(all.size() >= AT_LEAST, all.size() + " mutants");
         assertEquals(all.size(), all.stream().map(Mutant::id).distinct().count(), "numbers are unique");
         String chosen = System.getProperty("muster.mutant", "");
+        if (chosen.isEmpty()) {
+            return all;
+        }
         List<String> some = List.of(chosen.split(",", -1));
-        return chosen.isEmpty()
-                ? all
-                : all.stream().filter(mutant -> some.contains(mutant.id())).toList();
+        List<Mutant> found =
+                all.stream().filter(mutant -> some.contains(mutant.id())).toList();
+        assertEquals(some.size(), found.size(), "muster.mutant=" + chosen + ": each must stand in mutants.txt");
+        return found;
     }
 
     /** The code as it is, compiled and loaded like a mutant, must pass wherever a mutant was noticed. */
