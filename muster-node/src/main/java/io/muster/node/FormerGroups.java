@@ -46,10 +46,12 @@ final class FormerGroups {
                 throw NodeStorage.rejected("muster.groups.retired: this application has the group '" + name
                         + "'. Take the name away here, or the beans of the group");
             }
-            boolean catalogue = name.equals(Catalogue.GROUP);
-            int id = GroupIds.idOf(name);
+        }
+        // only now: whoever goes back to the release before a rejected one finds all its data
+        for (String name : retired) {
+
             for (int each : List.copyOf(ids)) {
-                if (each == id || (catalogue && each < 0)) {
+                if (goesWith(name, each)) {
                     delete(name, each);
                 }
             }
@@ -62,6 +64,11 @@ final class FormerGroups {
                             + " that was written after their last entries is ever deleted, until the disk is full:"
                             + " bring their beans back, or name the groups in muster.groups.retired of all members");
         }
+    }
+
+    /** Whether a group goes when a name is retired: those that were created at run time go with their catalogue. */
+    static boolean goesWith(String retired, int id) {
+        return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(Catalogue.GROUP));
     }
 
     private void delete(String name, int id) {

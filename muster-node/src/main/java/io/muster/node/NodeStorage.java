@@ -172,7 +172,7 @@ record NodeStorage(
         TreeSet<Integer> all = new TreeSet<>(groups);
         all.addAll(log.groups());
         all.addAll(snapshots.groups());
-        retired.forEach(name -> all.remove(GroupIds.idOf(name)));
+        retired.forEach(name -> all.removeIf(id -> FormerGroups.goesWith(name, id)));
         all.forEach(this::restored);
     }
 

@@ -83,6 +83,17 @@ class FormerGroupsTest {
     }
 
     @Test
+    void aStartThatIsRejectedDeletesNothing() {
+        try (MusterNode node = start("", "a", "b")) {
+            write(node, "a");
+        }
+        assertThrows(DeploymentRejectedException.class, () -> start("a, b", "b").close());
+        try (MusterNode node = start("", "a", "b")) {
+            assertEquals(2 * WRITES, write(node, "a"));
+        }
+    }
+
+    @Test
     void aGroupThatIsThereIsNotRetired() {
         DeploymentRejectedException refused = assertThrows(
                 DeploymentRejectedException.class, () -> start("a", "a").close());
