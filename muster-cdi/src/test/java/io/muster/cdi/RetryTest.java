@@ -96,6 +96,24 @@ class RetryTest {
         }
     }
 
+    /** Binding of an interceptor that waits for no answer before it tries again. */
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface Impatient {}
+
+    @Impatient
+    @Interceptor
+    @Priority(Interceptor.Priority.PLATFORM_AFTER + 10)
+    public static class Overtaking {
+        @AroundInvoke
+        @Nullable
+        Object around(InvocationContext call) throws Exception {
+            call.proceed();
+            call.setParameters(new Object[] {"too large".repeat(1 << 20)});
+            return call.proceed();
+        }
+    }
+
     @Replicated
     public static class Slow {
         private int total;
@@ -135,6 +153,12 @@ class RetryTest {
             return CompletableFuture.completedStage(add(n));
         }
 
+        @Write
+        @Impatient
+        public CompletionStage<Integer> addLengthLater(String text) {
+            return addLater(text.length());
+        }
+
         @Read(Consistency.LINEARIZABLE)
         public int total() {
             return total;
@@ -143,7 +167,7 @@ class RetryTest {
 
     @BeforeAll
     static void start() {
-        container = Container.of(Slow.class, Retrying.class, OtherThread.class);
+        container = Container.of(Slow.class, Retrying.class, OtherThread.class, Overtaking.class);
         slow = container.get(Slow.class);
         container.get(Leadership.class).awaitLeader(Duration.ofSeconds(10));
     }
@@ -238,6 +262,20 @@ class RetryTest {
                 CAUGHT.getFirst().commandId().orElseThrow(), failure.commandId().orElseThrow());
         assertTrue(failure.getMessage().contains("muster.limits.command-size"), failure::getMessage);
         assertEquals(before + 4, slow.total());
+    }
+
+    /** As a retry after an asynchronous timeout does. */
+    @Test
+    @Tag("M4")
+    void aRefusalSaysNothingOfATryThatIsStillUnderWay() {
+        CompletionStage<Integer> stage = slow.addLengthLater("four");
+        ExecutionException failed = assertThrows(
+                ExecutionException.class, () -> stage.toCompletableFuture().get(10, TimeUnit.SECONDS));
+        GATE.release(10);
+        assertEquals(before + 4, slow.add(0));
+        assertEquals(
+                Outcome.UNKNOWN,
+                assertInstanceOf(MusterException.class, failed.getCause()).outcome());
     }
 
     /** The first call may be in the log, whatever its repetition is told. */

@@ -30,6 +30,10 @@ final class Attempt {
     private volatile boolean ambiguous;
     /** Whether it has taken key and id of the block. */
     private volatile boolean holds;
+    /** Whether a try has begun and not ended. */
+    private volatile boolean open;
+    /** Whether one began while another was open, as after an asynchronous timeout: then none speaks for all. */
+    private volatile boolean overlapped;
 
     private Attempt(CallOptions.@Nullable Block block, String write, Duration timeout) {
         this.block = block;
@@ -40,14 +44,23 @@ final class Attempt {
         this.ambiguous = id != null;
     }
 
-    /** The logical call that an invocation belongs to. */
+    /** Begins a try of the logical call that an invocation belongs to. */
     static Attempt of(InvocationContext call, WriteMethod method, Duration fallback) {
-        return (Attempt) call.getContextData().computeIfAbsent(NAME, name -> {
+        Attempt attempt = (Attempt) call.getContextData().computeIfAbsent(NAME, name -> {
             Duration own = method.timeout() == null ? fallback : method.timeout();
             CallOptions.Block block = Caller.of(call).block();
             return new Attempt(
                     block, method.where(), block == null ? own : block.timeout().orElse(own));
         });
+        attempt.begin();
+        return attempt;
+    }
+
+    private void begin() {
+        if (open) {
+            overlapped = true;
+        }
+        open = true;
     }
 
     /**
@@ -56,6 +69,7 @@ final class Attempt {
      */
     static MusterException notReached(InvocationContext call, MusterException failure) {
         if (call.getContextData().get(NAME) instanceof Attempt earlier) {
+            earlier.begin();
             return earlier.failed(failure);
         }
         return call.getMethod().isAnnotationPresent(Write.class)
@@ -97,6 +111,7 @@ final class Attempt {
     void answered() {
         id = null;
         ambiguous = false;
+        open = false;
     }
 
     /**
@@ -113,7 +128,9 @@ final class Attempt {
         }
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;
-        } else if (ambiguous) {
+        }
+        open = false;
+        if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
             return new CommandTimeoutException(
                     "an earlier try of this call may be in the log; the last one: " + failure.getMessage(), id);
         }
