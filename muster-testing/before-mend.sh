@@ -1,53 +1,70 @@
 #!/usr/bin/env bash
-# Shows a bug of the track record as it was: before-mend.sh COMMIT TEST
+# Shows a bug of the track record as it was: before-mend.sh COMMIT WHAT
 #   COMMIT  that mended it
-#   TEST    that shows it, as Class or Class#method
-# Checks the commit out with its tests (or, if the test came later, the commit that brought it), takes the mend out of the
-# production classes, and runs the test. It must fail there. Nothing of the present tree is touched.
+#   WHAT    shows it: a test, as Class or Class#method, or the number of a seed
+# A seed runs at the commit before. A test is taken from that commit (or, if it came later, from the one that brought it)
+# and runs with the mend taken out of the production classes. Either must fail. Nothing of the present tree is touched.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
 . "$root/.ci/find-jdk.sh"
 JAVA_HOME=$(find_jdk)
-[ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
+refuse() { echo "$1" >&2; exit 2; }
+[ -n "$JAVA_HOME" ] || refuse "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it."
 export JAVA_HOME
-[ $# -eq 2 ] || { sed -n '2,6s/^# //p' "$0" >&2; exit 2; }
+[ $# -eq 2 ] || refuse "$(sed -n '2,6s/^# //p' "$0")"
 cd "$root"
-mend=$(git rev-parse --verify --quiet "$1^{commit}") || { echo "no such commit here: $1" >&2; exit 2; }
-class=${2%%#*}
-file=$(git ls-files "*/src/test/java/*/$class.java" | head -1)
-[ -n "$file" ] || { echo "no such test here: $class" >&2; exit 2; }
-tests=$mend
-word=${2##*#}
-for each in "$mend" $(git rev-list --reverse "$mend..HEAD" -- "$file"); do
-    if git show "$each:$file" 2>/dev/null | grep -q "$word"; then
-        tests=$each
-        break
-    fi
-done
-tree=$here/target/before-mend
-git worktree remove --force "$tree" 2>/dev/null || true
-git worktree prune
-git worktree add --quiet --detach "$tree" "$tests"
-trap 'cd "$root"; git worktree remove --force "$tree"' EXIT
-cd "$tree"
-git diff --binary "$mend^" "$mend" -- '*/src/main/*' | git apply --reverse --3way ||
-    { echo "the mend $1 cannot be taken out of $tests any more" >&2; exit 2; }
-# only the compiler's own checks: this takes a minute less, and old code need not please them again
-sed -i -e '/-Xplugin:ErrorProne/d' -e '/-Werror/d' -e '/-Xdoclint/d' pom.xml
-log=$here/target/before-mend.log
-if mvn --batch-mode --quiet test -pl "${file%%/*}" -am "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true > "$log" 2>&1; then
+mend=$(git rev-parse --verify --quiet "$1^{commit}") || refuse "no such commit here: $1"
+
+# the libraries of all tests up to those of muster-cdi, and what runs one of them without Maven
+libraries=$here/target/before-mend
+if [ ! -f "$libraries/complete" ] || [ pom.xml -nt "$libraries/complete" ]; then
+    rm -rf "$libraries"
+    junit=$(sed -n 's/.*<junit.version>\(.*\)<.*/\1/p' pom.xml)
+    mvn --batch-mode --quiet -pl muster-cdi -am compile dependency:copy-dependencies -DexcludeGroupIds=io.muster "-DoutputDirectory=$libraries"
+    mvn --batch-mode --quiet -N dependency:copy "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit" "-DoutputDirectory=$libraries"
+    touch "$libraries/complete"
+fi
+
+tree=$(mktemp -d)
+trap 'rm -rf "$tree"' EXIT
+git clone --quiet --shared --no-checkout . "$tree"
+if [[ $2 =~ ^[0-9]+$ ]]; then
+    git -C "$tree" checkout --quiet "$mend^"
+    file=muster-testing/src/main/java/io/muster/testing/Seeds.java
+    run=(-Dmuster.sim.minimise=0 io.muster.testing.Seeds "$2" 1 1)
+    failure="^seed $2 failed"
+else
+    class=${2%%#*}
+    word=${2##*#}
+    file=$(git grep -l "$word" HEAD -- "*/src/test/java/*/$class.java" | sed -n '1s/^HEAD://p') || refuse "no such test here: $2"
+    for tests in "$mend" $(git rev-list --reverse "$mend..HEAD" -- "$file"); do
+        git grep -q "$word" "$tests" -- "$file" && break
+    done
+    git -C "$tree" checkout --quiet "$tests"
+    git diff --binary "$mend^" "$mend" -- '*/src/main/*' | git -C "$tree" apply --quiet --reverse --3way ||
+        refuse "the mend $1 cannot be taken out of $tests any more"
+    package=$(dirname "${file#*/java/}" | tr / .)
+    run=(org.junit.platform.console.ConsoleLauncher execute --details=summary --fail-if-no-tests --include-engine=junit-jupiter "--select-class=$package.$class")
+    [ "$class" = "$2" ] || run+=("--include-methodname=.*#$word")
+    failure='^ +=> '
+fi
+
+# only what this one needs is compiled: other tests may use names that came with the mend
+cd "$tree/${file%%/*}"
+sources=$(printf '%s:' ../*/src/main/java)src/test/java
+classpath=$tree/classes:src/test/resources:src/main/resources:../muster-node/src/main/resources:$libraries/*
+mapfile -t found < <(find ../muster-node/src/main/java -name RuntimeFactory.java; [ "${file%%/*}" != muster-cdi ] || find src/main/java -name '*.java')
+[ "${file%%/*}" != muster-core ] || found=()
+"$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 --release 21 -parameters -proc:none -nowarn -Xmaxerrs 3 -d "$tree/classes" \
+    -sourcepath "$sources" -cp "$classpath" "$tree/$file" "${found[@]}" || refuse "$2 does not compile without $1"
+status=0
+"$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$classpath" "${run[@]}" > "$tree/output" 2>&1 || status=$?
+if ! grep -qE 'DiscoveryIssueException|NoClassDefFoundError' "$tree/output" && grep -m5 -E "$failure" "$tree/output"; then
+    echo "as it was before $1: $2 fails"
+elif [ $status -eq 0 ]; then
     echo "$2 passes without $1: it does not show this bug" >&2
     exit 1
+else
+    refuse "$2 did not run: $(tail -20 "$tree/output")"
 fi
-if grep -q 'COMPILATION ERROR' "$log"; then
-    grep -m5 'ERROR.*\.java' "$log" >&2
-    echo "$2 does not compile without $1; see $log" >&2
-    exit 2
-fi
-if ! grep -qE 'Tests run:.*(Failures|Errors): [1-9]' "$log"; then
-    echo "the build failed before $2 could; see $log" >&2
-    exit 2
-fi
-grep -E 'ERROR.*(Tests run|Test\.|:[0-9]+ )' "$log" | head -5
-echo "as it was before $1: $2 fails"
