@@ -5,6 +5,7 @@ import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
 import io.muster.wire.NodeKey;
+import io.muster.wire.Passport;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -115,7 +116,10 @@ final class Autopilot {
             }
             boolean asks = node.acquaintances().claims().all().stream()
                     .anyMatch(claim -> NodeKey.of(claim.id()) == member.key());
-            if (asks || !node.connected(member.key())) {
+            // a connection of its former life may stand for a while, if its machine went without a word
+            Passport last = node.acquaintances().introductions().of(member.key());
+            boolean former = last != null && last.data() != shown;
+            if (asks || former || !node.connected(member.key())) {
                 // it has lost these data as well, and the next ones were refused until the log names them
                 pending = true;
             } else {

@@ -1,5 +1,6 @@
 package io.muster.testing;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,6 +37,31 @@ class DataLossScenarioTest {
         follower.crash(SimDisk.Loss.ALL);
         follower.data().wipe();
         comeBackWithLess(cluster, caller, leader, follower);
+    }
+
+    /** Seed 6022039: the leader named it by its lost data again, and so round and round. */
+    @Test
+    @Tag("F12")
+    void aConnectionOfItsFormerLifeDoesNotUndoThatANodeWasTakenInAgain() {
+        SimCluster cluster = SimCluster.start(73, THREE);
+        SimNode leader = cluster.leader();
+        SimNode wiped = cluster.otherThan(leader);
+        cluster.run(1_000);
+        wiped.crash(SimDisk.Loss.ALL);
+        wiped.data().wipe();
+        wiped.start();
+        cluster.await("it to have asked", 5_000, () -> !votes(leader, wiped));
+        cluster.world().network().cut(wiped.index(), leader.index());
+        cluster.await(
+                "it to be a learner",
+                1_000,
+                () -> !leader.status().membership().electorate().joint());
+        long takenIn = leader.status().membershipIndex();
+        cluster.run(1_000);
+        assertEquals(takenIn, leader.status().membershipIndex());
+
+        cluster.world().network().heal();
+        cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));
     }
 
     @Test
