@@ -317,7 +317,7 @@ public final class SwarmRun {
         boolean orphans = tenants != null && world.counts().of("disk: directories wiped") > 0;
         List<SimNode> core = swarm.heal(churn != null || witness || orphans);
         if (churn != null) {
-            churn.settle(core);
+            churn.settle(core, load::hush);
             core = witness ? core : swarm.leaveSome();
         }
         if (tenants != null) {

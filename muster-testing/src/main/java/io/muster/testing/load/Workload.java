@@ -26,6 +26,7 @@ public final class Workload {
     private long lastSerial;
     private boolean active = true;
     private boolean pauses = true;
+    private boolean hushed;
 
     /**
      * What the callers do.
@@ -99,13 +100,22 @@ public final class Workload {
         active = false;
     }
 
+    /** No new calls until {@link #steady}. */
+    public void hush() {
+        hushed = true;
+    }
+
     /** They keep still no more. */
     public void steady() {
         pauses = false;
+        hushed = false;
     }
 
     /** How long nobody calls from now on. */
     long idle(long now) {
+        if (hushed) {
+            return SPELL;
+        }
         long at = now % (SPELL + mix.idleMicros);
         return pauses && at >= SPELL ? SPELL + mix.idleMicros - at : 0;
     }

@@ -149,16 +149,29 @@ public final class Churn {
      * Gives everybody a vote again, now that the faults are over.
      *
      * @param core the nodes that work
+     * @param hush takes the load away, if it cannot be done with it
      * @throws InvariantViolation if nobody leads within ten election timeouts (L1), or it cannot be done (L8)
      */
-    public void settle(List<SimNode> core) {
-        List<MemberChange> all = world.nodes().stream()
-                .map(node -> MemberChange.promote(node.name()))
-                .toList();
+    public void settle(List<SimNode> core, Runnable hush) {
         long ledBy = world.scheduler().now() + 10 * world.options().electionMicros();
         // what was asked for over a slow link may come late, and undo what follows
         world.scheduler().runUntil(world.scheduler().now() + LATE_MICROS);
         awaitLeaders(core, ledBy);
+        if (promoteAll(core)) {
+            return;
+        }
+        // one that gets no more than is written stays as far from the end as it is, until nobody writes
+        world.counts().add("votes that came back only without load");
+        hush.run();
+        if (!promoteAll(core)) {
+            throw new InvariantViolation("L8", "all are healed and nobody writes, but not all get a vote: " + core);
+        }
+    }
+
+    private boolean promoteAll(List<SimNode> core) {
+        List<MemberChange> all = world.nodes().stream()
+                .map(node -> MemberChange.promote(node.name()))
+                .toList();
         boolean done = false;
         for (int i = 0; i < LAST_TRIES && !done; i++) {
             for (SimNode node : core) {
@@ -167,10 +180,7 @@ public final class Churn {
             done = ask(core.get(i % core.size()), admin -> admin.change(all, LAST_PATIENCE));
             world.scheduler().runUntil(world.scheduler().now() + LAST_PAUSE_MICROS);
         }
-        if (!done) {
-            throw new InvariantViolation(
-                    "L8", "all are healed, but " + LAST_TRIES + " tries have not given everybody a vote: " + core);
-        }
+        return done;
     }
 
     /** Not everybody can follow yet: some are no members. */
