@@ -49,7 +49,6 @@ final class FormerGroups {
         }
         // only now: whoever goes back to the release before a rejected one finds all its data
         for (String name : retired) {
-
             for (int each : List.copyOf(ids)) {
                 if (goesWith(name, each)) {
                     delete(name, each);

@@ -51,7 +51,6 @@ final class Aftermath {
     private final List<ClientOracle> oracles;
     private final Workload load;
     private final List<SimNode> core;
-
     private final List<List<NodeView>> groups;
     private final NothingRetained retained;
     private final SteadyProgress progress;
@@ -63,7 +62,6 @@ final class Aftermath {
      * @param core the nodes that work from now on
      */
     Aftermath(SimWorld world, List<ClientOracle> oracles, Workload load, List<SimNode> core) {
-
         this.world = world;
         this.oracles = oracles;
         this.load = load;
