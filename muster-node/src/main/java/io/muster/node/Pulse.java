@@ -21,6 +21,11 @@ final class Pulse {
         this.last = nanoTime.getAsLong();
     }
 
+    /** The time by its clock, on any thread. */
+    long now() {
+        return nanoTime.getAsLong();
+    }
+
     /** Something is done; returns the time. */
     long beat() {
         long now = nanoTime.getAsLong();

@@ -202,7 +202,7 @@ final class SnapshotCourier implements Duty {
             writer.commit();
             due.metrics.snapshotTaken(due.size);
             due.tail = mark;
-            due.underway = false;
+            due.end();
             out.taken(group, mark, due.retain);
         } catch (IOException | RuntimeException e) {
             giveUp(writer);
@@ -237,7 +237,7 @@ final class SnapshotCourier implements Duty {
 
     /** The log keeps growing, which the disk may not bear for long; but nothing is lost. */
     static void notTaken(int group, SnapshotMark mark, SnapshotTaker.Due due, Exception why) {
-        due.underway = false;
+        due.end();
         due.metrics.snapshotFailed();
         LOG.log(
                 Level.WARNING,

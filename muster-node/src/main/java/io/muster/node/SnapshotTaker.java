@@ -40,14 +40,15 @@ final class SnapshotTaker {
     /** What has come since the last snapshot of a group. */
     static final class Due {
         private final GroupState state;
+        private final LongSupplier nanoTime;
         /** Counts what becomes of it, on any thread. */
         final NodeMetrics metrics;
 
         private long entries;
         private long bytes;
         private long since;
-        /** When the courier was last seen at it. */
-        private long busyAt;
+        /** When the last one was through; written by whoever ends it. */
+        private volatile long endedAt;
         /** What the log of all groups had written then. */
         private long logged;
         /**
@@ -60,11 +61,18 @@ final class SnapshotTaker {
         /** Size of the last one; written by the courier. */
         volatile long size;
         /** Whether the courier is still at it. */
-        volatile boolean underway;
+        private volatile boolean underway;
 
-        Due(GroupState state, NodeMetrics metrics) {
+        Due(GroupState state, NodeMetrics metrics, LongSupplier nanoTime) {
             this.state = state;
             this.metrics = metrics;
+            this.nanoTime = nanoTime;
+        }
+
+        /** It is durable, or was given up; on any thread. */
+        void end() {
+            endedAt = nanoTime.getAsLong();
+            underway = false;
         }
 
         /** From here on it counts anew. */
@@ -72,7 +80,7 @@ final class SnapshotTaker {
             entries = 0;
             bytes = 0;
             since = now;
-            busyAt = now;
+            endedAt = now;
             logged = written;
         }
 
@@ -81,10 +89,7 @@ final class SnapshotTaker {
          * would find it gone if the next one followed at once, and nobody would ever get one of a large state.
          */
         private boolean occupies(long now) {
-            if (underway) {
-                busyAt = now;
-            }
-            return underway || now - busyAt < busyAt - since;
+            return underway || now - endedAt < endedAt - since;
         }
     }
 
@@ -133,7 +138,7 @@ final class SnapshotTaker {
     private Due of(int group, GroupState state, long now) {
         Due known = groups.get(group);
         if (known == null) {
-            known = new Due(state, metrics);
+            known = new Due(state, metrics, pulse::now);
             known.begin(now, logged.getAsLong());
             groups.put(group, known);
         }
@@ -233,7 +238,9 @@ final class SnapshotTaker {
             StateWriter frozen = due.state.freeze();
             if (frozen != null) {
                 // a courier with so much to do gets it the next time
-                due.underway = courier.offer(new CourierTask.Save(group, mark, due, frozen));
+                if (!courier.offer(new CourierTask.Save(group, mark, due, frozen))) {
+                    due.end();
+                }
                 return;
             }
         } catch (RuntimeException e) {
@@ -242,7 +249,7 @@ final class SnapshotTaker {
         }
         SnapshotWriter writer = written(group, mark, due);
         if (writer != null && !courier.offer(new CourierTask.Finish(group, mark, due, writer))) {
-            due.underway = false;
+            due.end();
             SnapshotCourier.giveUp(writer);
         }
     }

@@ -66,7 +66,7 @@ class NoStateTest {
         CourierTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
         assertTrue(taker.look(0), "it has to be asked again");
-        head.due.underway = false;
+        head.due.end();
         assertFalse(taker.look(0));
         assertEquals(24, heads().getFirst().mark.last().index());
     }

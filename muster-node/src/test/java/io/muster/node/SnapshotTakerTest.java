@@ -22,10 +22,12 @@ class SnapshotTakerTest {
     private static final MusterConfig.Snapshots CONFIG =
             new MusterConfig.Snapshots(1_000, BYTES, 4, Duration.ofHours(1), 100, 1 << 30);
 
-    private final Mailbox<CourierTask> courier = new Mailbox<>(CourierTask.class, 16, new Bell());
+    private final Bell courierBell = new Bell();
+    private final Mailbox<CourierTask> courier = new Mailbox<>(CourierTask.class, 16, courierBell);
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
     private final GroupState state = new GroupState("g", new Journal());
     private long logged;
+    private long now;
     private final SnapshotTaker taker = new SnapshotTaker(
             SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 10),
             CONFIG,
@@ -33,15 +35,19 @@ class SnapshotTakerTest {
             loop,
             new NodeMetrics(),
             () -> logged,
-            new Pulse(() -> 0));
+            new Pulse(() -> now));
 
     private void write(int count) {
+        write(state, count);
+    }
+
+    private void write(GroupState state, int count) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             entries.add(new Entry(state.applied() + i, 1, EntryKind.NOOP, Payload.EMPTY));
         }
         state.apply(entries, () -> {});
-        taker.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), 0);
+        taker.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), now);
     }
 
     private List<CourierTask> tasks() {
@@ -67,12 +73,41 @@ class SnapshotTakerTest {
         assertEquals(3, due.retain, "a hundred entries may be those of a month");
 
         due.tail = state.mark();
-        due.underway = false;
+        due.end();
         taker.look(0);
         assertEquals(0, loop.drain(event -> {}));
         logged += 4 * BYTES;
         taker.look(0);
         assertEquals(1, loop.drain(event -> {}), "without anything new what it has kept for followers goes as well");
+    }
+
+    /** The applier may not look once while it is under way: it writes the state itself, or nobody calls. */
+    @Test
+    void theNextOneWaitsAsLongAsTheLastOneTook() {
+        write(1_000);
+        now = 50;
+        ((CourierTask.Finish) tasks().getFirst()).due.end();
+        write(1_000);
+        taker.look(99);
+        assertEquals(List.of(), tasks());
+        taker.look(100);
+        assertEquals(1, tasks().size());
+    }
+
+    /** A small state is saved before the applier has taken its next step. */
+    @Test
+    void aCourierWhoIsThroughAtOnceGetsTheNextOneToo() {
+        NoState frozen = new NoState("g");
+        List<CourierTask> saved = new ArrayList<>();
+        courierBell.wakeBy(() -> courier.drain(task -> {
+            saved.add(task);
+            ((CourierTask.Save) task).due.end();
+        }));
+        for (int round = 1; round <= 2; round++) {
+            courierBell.sleep();
+            write(frozen, 1_000);
+            assertEquals(round, saved.size());
+        }
     }
 
     @Test
@@ -82,7 +117,7 @@ class SnapshotTakerTest {
         taker.look(0);
         SnapshotTaker.Due due = ((CourierTask.Finish) tasks().getFirst()).due;
         due.size = 10 * BYTES;
-        due.underway = false;
+        due.end();
         write(1);
         taker.look(0);
         logged += 40 * BYTES - 1;
