@@ -114,6 +114,28 @@ class RetryTest {
         }
     }
 
+    /** Named as that of fault tolerance. */
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface Timeout {}
+
+    /** The first try ends a moment too late, and there is a second one. */
+    @Timeout
+    @Interceptor
+    @Priority(Interceptor.Priority.PLATFORM_AFTER + 10)
+    public static class TooLate {
+        @AroundInvoke
+        @Nullable
+        Object around(InvocationContext call) throws Exception {
+            try {
+                call.proceed();
+            } catch (IllegalStateException own) {
+                call.setParameters(new Object[] {1});
+            }
+            return call.proceed();
+        }
+    }
+
     @Replicated
     public static class Slow {
         private int total;
@@ -135,6 +157,15 @@ class RetryTest {
         @Retries
         public int addLength(String text) {
             return add(text.length());
+        }
+
+        @Write
+        @Timeout
+        public int addInTime(int n) {
+            if (n == 0) {
+                throw new IllegalStateException("nothing to add");
+            }
+            return add(n);
         }
 
         @Write
@@ -167,7 +198,7 @@ class RetryTest {
 
     @BeforeAll
     static void start() {
-        container = Container.of(Slow.class, Retrying.class, OtherThread.class, Overtaking.class);
+        container = Container.of(Slow.class, Retrying.class, OtherThread.class, Overtaking.class, TooLate.class);
         slow = container.get(Slow.class);
         container.get(Leadership.class).awaitLeader(Duration.ofSeconds(10));
     }
@@ -262,6 +293,15 @@ class RetryTest {
                 CAUGHT.getFirst().commandId().orElseThrow(), failure.commandId().orElseThrow());
         assertTrue(failure.getMessage().contains("muster.limits.command-size"), failure::getMessage);
         assertEquals(before + 4, slow.total());
+    }
+
+    @Test
+    @Tag("M4")
+    void aResultThatATimeoutThrewAwayIsGivenAgain() {
+        GATE.release(10);
+        assertEquals(before + 3, slow.addInTime(3));
+        assertEquals(before + 6, slow.addInTime(3), "the next call is another one");
+        assertEquals(before + 7, slow.addInTime(0), "and so is a try after an exception of the bean");
     }
 
     /** As a retry after an asynchronous timeout does. */

@@ -107,6 +107,15 @@ final class Attempt {
         return new WriteOptions(timeout, known, key, forward);
     }
 
+    /**
+     * The write has returned under a timeout, which throws a result away that comes a moment too late: whoever calls
+     * again means this call, and gets that result.
+     */
+    void returnedUnderTimeout() {
+        ambiguous = true;
+        open = false;
+    }
+
     /** There is a result: whoever calls again means another call. */
     void answered() {
         id = null;

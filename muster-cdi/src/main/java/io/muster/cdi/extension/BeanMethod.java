@@ -39,6 +39,7 @@ sealed interface BeanMethod {
      * @param invoker how to invoke it
      * @param timeout own deadline; null for the default
      * @param forward whether a follower hands the call on
+     * @param timed whether a timeout of fault tolerance stands around it
      * @param takesContext whether its last parameter is the context
      * @param arguments codec of its arguments, without the context
      * @param result codec of its result; null for none
@@ -51,6 +52,7 @@ sealed interface BeanMethod {
             Invoker invoker,
             @Nullable Duration timeout,
             boolean forward,
+            boolean timed,
             boolean takesContext,
             ArgumentsCodec arguments,
             @Nullable TypeCodec<Object> result,

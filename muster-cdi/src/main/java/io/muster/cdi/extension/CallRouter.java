@@ -125,7 +125,11 @@ final class CallRouter {
     }
 
     private static @Nullable Object open(WriteMethod method, Attempt attempt, CommandResult result) throws Exception {
-        attempt.answered();
+        if (method.timed() && !Outcomes.isFailure(result.bytes())) {
+            attempt.returnedUnderTimeout();
+        } else {
+            attempt.answered();
+        }
         try {
             return Outcomes.open(method, result.bytes(), result.index());
         } catch (Exception | Error e) {

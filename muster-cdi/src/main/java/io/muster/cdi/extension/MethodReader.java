@@ -129,6 +129,7 @@ final class MethodReader {
                 invoker,
                 timeout,
                 write.forward(),
+                table.isUnder(method, "Timeout"),
                 takesContext,
                 codecs.arguments(parameters, names, plain(method)),
                 codec(result, method),

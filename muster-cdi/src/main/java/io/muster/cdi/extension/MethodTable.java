@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,14 @@ final class MethodTable {
     <A extends Annotation> @Nullable A annotation(Method method, Class<A> annotation) {
         AnnotatedMethod<?> known = seen.get(method);
         return known == null ? method.getAnnotation(annotation) : known.getAnnotation(annotation);
+    }
+
+    /** Whether a method or its bean has an annotation of a library that need not be there, by its simple name. */
+    boolean isUnder(Method method, String annotation) {
+        AnnotatedMethod<?> known = seen.get(method);
+        Stream<Annotation> own = known == null ? Stream.of(method.getAnnotations()) : known.getAnnotations().stream();
+        return Stream.concat(own, type.getAnnotations().stream())
+                .anyMatch(each -> each.annotationType().getSimpleName().equals(annotation));
     }
 
     private boolean is(Method method, Class<? extends Annotation> annotation) {

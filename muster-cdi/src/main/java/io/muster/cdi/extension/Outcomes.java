@@ -93,11 +93,16 @@ final class Outcomes {
         }
         byte[] body = new byte[outcome.length - 1];
         System.arraycopy(outcome, 1, body, 0, body.length);
-        if (outcome[0] == FAILURE) {
+        if (isFailure(outcome)) {
             throw failure(method, body, index);
         }
         TypeCodec<Object> codec = method.result();
         return codec == null ? null : codec.decode(body);
+    }
+
+    /** Whether the write has thrown. */
+    static boolean isFailure(byte[] outcome) {
+        return outcome.length > 0 && outcome[0] == FAILURE;
     }
 
     private static Throwable failure(WriteMethod method, byte[] body, long index) {
