@@ -41,6 +41,8 @@ public final class Mailbox<T extends Mailbox.Item> {
     private final Bell bell;
     private final Class<T> type;
     private volatile @Nullable Item top;
+    // taken out and not handed over, since the owner failed at an earlier item; oldest first
+    private @Nullable Item stranded;
 
     /**
      * An empty mailbox.
@@ -111,22 +113,25 @@ public final class Mailbox<T extends Mailbox.Item> {
         if (seen == null || seen == CLOSED) {
             return 0;
         }
-        return hand((Item) TOP.getAndSet(this, (Item) null), consumer);
+        return hand(turned((Item) TOP.getAndSet(this, (Item) null)), consumer);
     }
 
     /**
-     * Refuses everything from now on and takes out what is left. Owner only.
+     * Refuses everything from now on and takes out what is left, also of a drain that failed. Owner only.
      *
      * @param consumer gets each item that was left
      */
     public void close(Consumer<? super T> consumer) {
         Item left = (Item) TOP.getAndSet(this, CLOSED);
         if (left != CLOSED) {
-            hand(left, consumer);
+            Item rest = stranded;
+            stranded = null;
+            hand(rest, consumer);
+            hand(turned(left), consumer);
         }
     }
 
-    private int hand(@Nullable Item newest, Consumer<? super T> consumer) {
+    private static @Nullable Item turned(@Nullable Item newest) {
         Item oldest = null;
         for (Item next = newest; next != null; ) {
             Item below = next.below;
@@ -134,11 +139,20 @@ public final class Mailbox<T extends Mailbox.Item> {
             oldest = next;
             next = below;
         }
+        return oldest;
+    }
+
+    private int hand(@Nullable Item oldest, Consumer<? super T> consumer) {
         int count = 0;
         for (Item next = oldest; next != null; count++) {
             Item above = next.below;
             next.below = null;
-            consumer.accept(type.cast(next));
+            try {
+                consumer.accept(type.cast(next));
+            } catch (RuntimeException | Error e) {
+                stranded = above;
+                throw e;
+            }
             next = above;
         }
         return count;

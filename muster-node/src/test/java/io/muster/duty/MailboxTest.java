@@ -2,6 +2,7 @@ package io.muster.duty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -33,6 +34,23 @@ class MailboxTest {
         assertEquals(5, mailbox.drain(letter -> got.add(letter.number)));
         assertEquals(List.of(0, 1, 2, 3, 4), got);
         assertTrue(mailbox.isEmpty());
+    }
+
+    @Test
+    void whatAFailedOwnerHasNotSeenComesOutAtTheEnd() {
+        Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, bell);
+        for (int i = 0; i < 3; i++) {
+            mailbox.offer(new Letter(0, i));
+        }
+        assertThrows(
+                IllegalStateException.class,
+                () -> mailbox.drain(letter -> {
+                    throw new IllegalStateException("planted");
+                }));
+        mailbox.offer(new Letter(0, 3));
+        List<Integer> got = new ArrayList<>();
+        mailbox.close(letter -> got.add(letter.number));
+        assertEquals(List.of(1, 2, 3), got);
     }
 
     @Test
