@@ -11,6 +11,7 @@ import io.muster.read.ReadOptions;
 import io.muster.read.SessionToken;
 import io.muster.read.SessionTokenException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -44,7 +45,7 @@ final class SessionGroup implements Group, LaterReads {
         UUID ours = cluster.get();
         if (token != null && !token.cluster().equals(ours) && group.mayHaveHadNamesake()) {
             // a position in a group that was deleted says nothing of this one
-            session.forget(name());
+            session.forget(token);
             return 0;
         }
         if (token != null && !token.cluster().equals(ours) && !ours.equals(UNKNOWN)) {
@@ -117,13 +118,14 @@ final class SessionGroup implements Group, LaterReads {
     @Override
     public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
         Noting<T> noting = new Noting<>(query);
+        Optional<SessionToken> brought = session.token(name());
         try {
             T answer = reads.read(options, seen(), noting);
             saw(noting.index);
             return answer;
         } catch (SessionTokenException madeUp) {
             // the next call of this client begins anew instead of failing in the same way
-            session.forget(name());
+            brought.ifPresent(session::forget);
             throw madeUp;
         }
     }

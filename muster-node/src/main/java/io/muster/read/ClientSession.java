@@ -68,6 +68,13 @@ public interface ClientSession {
     void forget(String group);
 
     /**
+     * Forgets a position, unless another thread of this client has put a new one in its place meanwhile.
+     *
+     * @param token what {@link #token} gave
+     */
+    void forget(SessionToken token);
+
+    /**
      * The session as text: tokens with dots between them.
      *
      * @return at most {@value #LENGTH_MAX} characters, all of them fit for headers and cookies; empty if it has seen

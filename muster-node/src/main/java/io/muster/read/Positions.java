@@ -37,6 +37,11 @@ final class Positions implements ClientSession {
     }
 
     @Override
+    public synchronized void forget(SessionToken token) {
+        byGroup.remove(token.group(), token);
+    }
+
+    @Override
     public String toString() {
         return "session at " + tokens();
     }

@@ -112,6 +112,11 @@ final class CallerSessions implements ClientSession, RequestSession {
     }
 
     @Override
+    public void forget(SessionToken token) {
+        current().forget(token);
+    }
+
+    @Override
     public void join(String text) {
         resume(text);
     }
