@@ -187,7 +187,7 @@ final class Administrator implements Administration {
                 refusal = reply.refusal();
                 begun |= refusal == null;
                 if (refusal != null && !refusal.retryable()) {
-                    throw begun ? unfinished(unit, refusal) : refusal;
+                    throw begun && !(refusal instanceof GroupException) ? unfinished(unit, refusal) : refusal;
                 }
                 long pause = reply.heard() && refusal == null
                         ? parts.config().timing().electionTimeout().toNanos()
@@ -279,7 +279,7 @@ final class Administrator implements Administration {
             }
         };
         if (parts.health().failure() != null
-                || !loop.offer(new Request.Run(() -> unit.driver().steward().ask(motion, answer)))) {
+                || !loop.offer(new Request.Run(() -> unit.driver().ask(motion, answer)))) {
             return new Reply(true, parts.health().refusal(null));
         }
         try {

@@ -145,6 +145,16 @@ final class GroupDriver {
         return steward;
     }
 
+    /** A motion from another thread: the group may have been deleted since that one looked, and has no log then. */
+    void ask(Motion motion, Steward.Answer answer) {
+        MusterException gone = wiring.tenure().gone(null);
+        if (gone == null) {
+            steward.ask(motion, answer);
+        } else {
+            answer.accept(gone);
+        }
+    }
+
     GroupSnapshot snapshot() {
         return snapshot;
     }

@@ -159,7 +159,8 @@ final class NodeLife implements NodeLoop.Life, PeerLiveness.Listener {
 
     /** Tells what has changed about a group since the last tick. */
     private void look(String name, NodeParts.Unit unit, long now) {
-        if (parts == null) {
+        // a round over many groups takes some ticks, in which one may be deleted
+        if (parts == null || !unit.equals(parts.groups().get(name))) {
             return;
         }
         unit.watches().look();

@@ -153,7 +153,7 @@ final class NodeRuntime implements RunningNode {
             };
             if (parts.config().leadership().transferOnStop() && leads(unit)) {
                 led.add(unit);
-                if (!loop.offer(new Request.Run(() -> unit.driver().steward().ask(Motion.leader(0), answer)))) {
+                if (!loop.offer(new Request.Run(() -> unit.driver().ask(Motion.leader(0), answer)))) {
                     led.remove(unit);
                 }
             }

@@ -2,9 +2,12 @@ package io.muster.node;
 
 import static io.muster.node.PlainWiring.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.muster.CommandId;
 import io.muster.Consistency;
+import io.muster.GroupException;
+import io.muster.MemberChange;
 import io.muster.MusterException;
 import io.muster.raft.Effect;
 import io.muster.raft.ElectionTiming;
@@ -116,6 +119,17 @@ class NodeLoopTest {
         if (loop.doWork(now) == 0) {
             loop.idle(now);
         }
+    }
+
+    /** An entry for a group that the log has forgotten would stop the whole node. */
+    @Test
+    void aMotionThatComesAfterTheEndOfItsGroupIsRefused() {
+        GroupWiring group = wiring.wiring(1);
+        GroupDriver driver = new GroupDriver(group, loop);
+        group.tenure().end();
+        List<@Nullable MusterException> answers = new ArrayList<>();
+        driver.ask(Motion.members(List.of(MemberChange.addLearner("n2", "n2:9993"))), answers::add);
+        assertInstanceOf(GroupException.class, answers.getFirst());
     }
 
     @Test
