@@ -297,6 +297,10 @@ final class GroupKeeper {
         tenant.unit = unit;
         maker.loop().add(unit.driver());
         table.add(tenant.name, unit);
+        if (maker.health().failure() != null) {
+            // the thread that has failed in this very turn has told only the groups that it found
+            watches.close(maker.health().refusal(null));
+        }
         Status status = unit.driver().snapshot().status();
         // a node that is new in the group has no configuration yet, and is told only once that its peers speak
         GroupSnapshot known = status.membership().members().isEmpty()

@@ -88,8 +88,10 @@ final class GroupTable {
         if (absence != null) {
             throw new GroupException(GroupException.Reason.NOT_HERE, name, absence.why, null);
         }
+        // in this order: only a catalogue that was complete before the look says that there is none
+        boolean complete = known;
         Catalogue.Listed listed = catalogue.groups().get(name);
-        if (!known || (listed != null && !listed.deleted())) {
+        if (!complete || (listed != null && !listed.deleted())) {
             throw new NotReadyException(Phase.RECOVERING, "group '" + name + "' has not begun on this node", null);
         }
         throw new GroupException(GroupException.Reason.GONE, name, "there is none, as far as this node knows", null);

@@ -202,8 +202,10 @@ final class SnapshotCourier implements Duty {
             writer.commit();
             due.metrics.snapshotTaken(due.size);
             due.tail = mark;
+            // the applier may begin the next one at once
+            long retain = due.retain;
             due.end();
-            out.taken(group, mark, due.retain);
+            out.taken(group, mark, retain);
         } catch (IOException | RuntimeException e) {
             giveUp(writer);
             notTaken(group, mark, due, e);
