@@ -2,6 +2,7 @@ package io.muster.duty;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -17,6 +18,7 @@ public final class DutyRunner implements Worker {
     private final Consumer<Throwable> onFailure;
     private final Bell bell;
     private final Thread thread;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean stopping;
     // when the turn in progress began, 0 while the duty waits
     private volatile long turnSince;
@@ -49,8 +51,12 @@ public final class DutyRunner implements Worker {
             LOG.log(Level.ERROR, () -> duty.name() + " failed and stops for good", failure);
             onFailure.accept(failure);
         } finally {
-            duty.close();
-            turnSince = 0;
+            try {
+                duty.close();
+            } finally {
+                turnSince = 0;
+                ended.complete(true);
+            }
         }
     }
 
@@ -60,7 +66,8 @@ public final class DutyRunner implements Worker {
             turnSince = now;
             int work = duty.doWork(now);
             lastTurn = now;
-            if (work == 0) {
+            // a lock inside the turn may have used up the wake-up that came with the stop
+            if (work == 0 && !stopping) {
                 turnSince = 0;
                 duty.idle(now);
             }
@@ -91,6 +98,11 @@ public final class DutyRunner implements Worker {
             Thread.currentThread().interrupt();
         }
         return !thread.isAlive();
+    }
+
+    @Override
+    public CompletableFuture<?> ended() {
+        return ended;
     }
 
     @Override

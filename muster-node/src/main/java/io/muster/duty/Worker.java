@@ -1,5 +1,7 @@
 package io.muster.duty;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Who takes the turns of one {@link Duty}: a thread of its own in production ({@link DutyRunner}), events of virtual
  * time in a simulation. Safe for any number of threads.
@@ -18,6 +20,13 @@ public interface Worker {
      * @return whether it has ended
      */
     boolean join(long nanos);
+
+    /**
+     * Its end, for whoever cannot wait for it.
+     *
+     * @return completed by the worker itself when the duty is closed, also after a failure
+     */
+    CompletableFuture<?> ended();
 
     /**
      * Whether it takes turns.

@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -17,6 +18,9 @@ final class DiaryKeeper {
     private volatile Consumer<Throwable> onFailure = failure -> {};
     private volatile Page newest;
     private volatile long durable;
+    // these two under the monitor
+    private boolean closed;
+    private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
 
     /** Takes over an open diary. */
     DiaryKeeper(DiaryFile file, Surroundings surroundings) {
@@ -72,7 +76,28 @@ final class DiaryKeeper {
         }
     }
 
+    /**
+     * No write begins from now on: it could land in the diary of the next run. Nobody has relied on such a page.
+     *
+     * @return done when none is under way any more
+     */
+    synchronized CompletableFuture<?> close() {
+        closed = true;
+        return written;
+    }
+
+    private synchronized boolean mayWrite(CompletableFuture<Boolean> done) {
+        if (!closed) {
+            written = done;
+        }
+        return !closed;
+    }
+
     private void writeNewest() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        if (!mayWrite(done)) {
+            return;
+        }
         Page page = newest;
         try {
             file.write(page.diary);
@@ -80,6 +105,8 @@ final class DiaryKeeper {
             // stays so: a disk that has refused once is asked no more
             onFailure.accept(e);
             return;
+        } finally {
+            done.complete(true);
         }
         durable = page.number;
         writing.set(false);

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -138,7 +139,7 @@ final class NodeAssembly {
         }
         try {
             return form(
-                    NodeStorage.Origin.founding(namedFounders(), config.node().clusterName()));
+                    NodeStorage.Origin.founding(namedFounders(), config.node().clusterName()), node -> {});
         } catch (StorageException damage) {
             StoredData data = mendable(damage);
             if (data == null || !cluster.known()) {
@@ -190,8 +191,13 @@ final class NodeAssembly {
         return data;
     }
 
-    /** Opens everything and starts the threads. */
-    RunningNode form(NodeStorage.Origin origin) {
+    /**
+     * Opens everything and starts the threads.
+     *
+     * @param first gets the node in the first turn of its loop, before that tells anybody of a leader: the calling
+     *     thread may come back later than that
+     */
+    RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
         NodeStorage storage = NodeStorage.open(config, origin, ids.values(), surroundings, kept);
         try {
@@ -203,7 +209,7 @@ final class NodeAssembly {
             Transport transport =
                     open(storage.cluster(), givenUp, acquaintances, diary.now().life());
             try {
-                return wire(storage, ids, transport, acquaintances, diary);
+                return wire(storage, ids, transport, acquaintances, diary, first);
             } catch (RuntimeException e) {
                 transport.close();
                 throw e;
@@ -290,7 +296,8 @@ final class NodeAssembly {
             Map<String, Integer> ids,
             Transport transport,
             Acquaintances acquaintances,
-            DiaryKeeper diary) {
+            DiaryKeeper diary,
+            Consumer<RunningNode> first) {
         Roster roster = new Roster();
         AddressBook addresses = new AddressBook(roster, config, diary.now().joins());
         NodeContext context =
@@ -328,12 +335,20 @@ final class NodeAssembly {
                 metrics,
                 threads,
                 storage.log(),
+                diary,
                 storage.letGo(),
                 gauges(transport, liveness),
                 surroundings);
         diary.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
         acquaintances.begin(parts::statuses, parts::lasting, () -> parts.endpoints(context));
         life.begin(parts, liveness, keeper(maker, table, storage));
+        RunningNode node = new NodeRuntime(parts, loop.requests());
+        loop.requests().offer(new Request.Run(() -> first.accept(node)));
+        launch(threads, roster, storage);
+        return node;
+    }
+
+    private void launch(NodeParts.Threads threads, Roster roster, NodeStorage storage) {
         warnAboutPeers(roster);
         String warning = LastSurvivor.warning(storage.identity());
         if (warning != null) {
@@ -347,7 +362,6 @@ final class NodeAssembly {
                 () -> "node " + config.node().id() + " of cluster "
                         + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
                         + names(roster));
-        return new NodeRuntime(parts, loop.requests());
     }
 
     private @Nullable GroupKeeper keeper(GroupMaker maker, GroupTable table, NodeStorage storage) {

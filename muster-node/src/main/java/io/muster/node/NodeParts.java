@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param counters counters of calls and applies
  * @param threads the threads
  * @param log the log, for its counters
+ * @param diary writes what the node must remember of others
  * @param letGo lets go of the data directory
  * @param gauges further values by name
  * @param surroundings clocks and threads
@@ -44,10 +46,12 @@ record NodeParts(
         NodeMetrics counters,
         Threads threads,
         LogStore log,
+        DiaryKeeper diary,
         Runnable letGo,
         Map<String, LongSupplier> gauges,
         Surroundings surroundings) {
     private static final Logger LOG = System.getLogger(NodeParts.class.getPackageName());
+    private static final long LOOK_NANOS = 1_000_000;
 
     /**
      * One group.
@@ -92,34 +96,39 @@ record NodeParts(
         return table.all();
     }
 
-    /** Ends the threads, the loop first, and lets go of the directory. */
+    /** Ends the threads, the loop first. The directory is let go of when the last one that writes there is through. */
     void close(long deadline) {
         threads.loop().stop();
-        end(threads.loop(), "muster-loop", deadline);
+        var unusedLoop = end(threads.loop(), "muster-loop", deadline);
         threads.appliers().forEach(Worker::stop);
         threads.housekeeper().stop();
         threads.courier().stop();
         threads.log().stop();
-        boolean logEnded = end(threads.log(), "muster-log", deadline);
-        boolean keeperEnded = end(threads.housekeeper(), "muster-bg", deadline);
-        boolean courierEnded = end(threads.courier(), "muster-courier", deadline);
-        boolean allEnded = logEnded && keeperEnded && courierEnded;
-        for (Worker applier : threads.appliers()) {
-            allEnded &= end(applier, Applier.NAME, deadline);
+        List<CompletableFuture<?>> writers = new ArrayList<>();
+        CompletableFuture<?> page = diary.close();
+        writers.add(page);
+        writers.add(end(threads.log(), "muster-log", deadline));
+        writers.add(end(threads.housekeeper(), "muster-bg", deadline));
+        writers.add(end(threads.courier(), "muster-courier", deadline));
+        threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
+        while (!page.isDone() && deadline - surroundings.nanoTime() > 0) {
+            surroundings.park(this, LOOK_NANOS);
         }
-        if (allEnded) {
+        CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
+        if (all.isDone()) {
             letGo.run();
+        } else {
+            var unused = all.thenRun(letGo);
         }
     }
 
-    private boolean end(Worker thread, String name, long deadline) {
-        boolean ended = thread.join(Math.max(1_000_000, deadline - surroundings.nanoTime()));
-        if (!ended) {
+    private CompletableFuture<?> end(Worker thread, String name, long deadline) {
+        if (!thread.join(Math.max(LOOK_NANOS, deadline - surroundings.nanoTime()))) {
             LOG.log(
                     Level.WARNING,
                     () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it is left behind");
         }
-        return ended;
+        return thread.ended();
     }
 
     /** State of the replicas, as the loop has published it last. */

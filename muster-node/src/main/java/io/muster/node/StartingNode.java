@@ -246,7 +246,7 @@ final class StartingNode implements RunningNode {
                 if (origin.isPresent()) {
                     // the node that comes of it listens at the same address
                     close();
-                    RunningNode node = closing ? null : assembly.form(origin.get());
+                    RunningNode node = closing ? null : assembly.form(origin.get(), formed -> opened = formed);
                     opened = node;
                     if (node != null && closing) {
                         node.close();

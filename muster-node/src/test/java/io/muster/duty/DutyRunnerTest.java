@@ -28,6 +28,7 @@ class DutyRunnerTest {
         final Bell bell = new Bell();
         final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, bell);
         final CountDownLatch closed = new CountDownLatch(1);
+        volatile boolean rested;
         volatile long stalled = Long.MAX_VALUE;
 
         @Override
@@ -42,11 +43,13 @@ class DutyRunnerTest {
 
         @Override
         public int doWork(long nowNanos) {
-            return mailbox.drain(note -> note.run.run());
+            mailbox.drain(note -> note.run.run());
+            return 0;
         }
 
         @Override
         public void idle(long nowNanos) {
+            rested = true;
             bell.park(mailbox, LONG);
         }
 
@@ -74,6 +77,15 @@ class DutyRunnerTest {
         assertFalse(runner.alive());
         assertFalse(failure.isDone());
         assertEquals(0, clerk.closed.getCount());
+    }
+
+    /** A lock that it waits for inside the turn would use up the wake-up. */
+    @Test
+    void whoIsStoppedInATurnDoesNotGoToSleep() {
+        clerk.mailbox.offer(new Note(runner::stop));
+        runner.start();
+        assertTrue(runner.join(LONG));
+        assertFalse(clerk.rested);
     }
 
     @Test

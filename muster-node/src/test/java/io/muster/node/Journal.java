@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 class Journal implements CommandHandler {
     private final List<String> lines = new ArrayList<>();
     private final List<Long> indexes = new ArrayList<>();
+    private volatile boolean blocked;
 
     /** Opened by a test that has blocked the applier with {@code block}. */
     final CountDownLatch gate = new CountDownLatch(1);
@@ -28,6 +29,7 @@ class Journal implements CommandHandler {
     public byte[] apply(byte[] command, ApplyContext context) {
         String line = new String(command, StandardCharsets.UTF_8);
         if (line.equals("block")) {
+            blocked = true;
             try {
                 gate.await();
             } catch (InterruptedException e) {
@@ -86,6 +88,11 @@ class Journal implements CommandHandler {
         if (data.read() >= 0) {
             throw new IOException("more than the lines");
         }
+    }
+
+    /** Whether the applier has come to a {@code block}. */
+    boolean blocked() {
+        return blocked;
     }
 
     List<String> lines() {

@@ -4,6 +4,7 @@ import io.muster.duty.Bell;
 import io.muster.duty.Duty;
 import io.muster.duty.Worker;
 import io.muster.raft.InvariantViolation;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,7 @@ final class SimWorker implements Worker {
     private final Consumer<Throwable> onFailure;
     private final Failpoint handing;
     private final Failpoint turning;
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private boolean started;
     private boolean stopping;
     private boolean ended;
@@ -147,6 +149,7 @@ final class SimWorker implements Worker {
             }
             onFailure.accept(failure);
             duty.close();
+            closed.complete(true);
         } finally {
             inTurn = false;
             // the applier sets it once for its thread, which here is everybody's
@@ -166,6 +169,7 @@ final class SimWorker implements Worker {
             if (stopping) {
                 ended = true;
                 duty.close();
+                closed.complete(true);
                 return;
             }
             lastTurn = run.nanoTime();
@@ -208,6 +212,11 @@ final class SimWorker implements Worker {
             run.park(this, deadline - run.nanoTime());
         }
         return ended || !started || inTurn;
+    }
+
+    @Override
+    public CompletableFuture<?> ended() {
+        return closed;
     }
 
     @Override

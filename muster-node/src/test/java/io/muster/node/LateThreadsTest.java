@@ -1,0 +1,148 @@
+package io.muster.node;
+
+import static io.muster.node.Cluster.GROUP;
+import static io.muster.node.Cluster.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.muster.Group;
+import io.muster.WriteOptions;
+import io.muster.duty.Bell;
+import io.muster.duty.Duty;
+import io.muster.duty.Worker;
+import io.muster.log.FileDevice;
+import io.muster.read.ClientSession;
+import io.muster.spi.RunningNode;
+import io.muster.spi.Storage;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** One thread is held in the middle of what it does while the others go on. The simulator takes each turn whole. */
+class LateThreadsTest extends WithCluster {
+    private final Journal journal = new Journal();
+    private final List<RunningNode> nodes = new ArrayList<>();
+    private final CompletableFuture<Boolean> goOn = soon();
+
+    private static <T> CompletableFuture<T> soon() {
+        return new CompletableFuture<T>().orTimeout(2, TimeUnit.MINUTES);
+    }
+
+    private RunningNode start(Surroundings surroundings) {
+        RunningNode node = new NodeAssembly(
+                        cluster.config(0), Map.of(GROUP, journal), cluster.kinds, 0, surroundings, Storage.STANDARD)
+                .start();
+        nodes.add(node);
+        return node;
+    }
+
+    private RunningNode startWithKinds(Surroundings surroundings) {
+        cluster = Cluster.of(directory, 1);
+        cluster.kinds = Map.of("journal", Journal::new);
+        RunningNode node = start(surroundings);
+        node.awaitLeader(GROUP, TIMEOUT);
+        return node;
+    }
+
+    private static long write(Group group) {
+        return group.call(new byte[1], WriteOptions.of(TIMEOUT)).index();
+    }
+
+    /** Lets something happen just before a method returns. */
+    private static <T> T after(Class<T> type, T real, String name, Runnable meanwhile) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (any, method, given) -> {
+            Object result = method.invoke(real, given);
+            if (method.getName().equals(name)) {
+                meanwhile.run();
+            }
+            return result;
+        }));
+    }
+
+    @AfterEach
+    void close() {
+        goOn.complete(true);
+        journal.gate.countDown();
+        nodes.forEach(RunningNode::close);
+    }
+
+    @Test
+    void aThreadThatWasLeftBehindLetsGoOfTheDirectoryAtItsEnd() {
+        cluster = Cluster.of(directory, 1).with("muster.shutdown.timeout", "1s");
+        CompletableFuture<Boolean> free = soon();
+        RunningNode node = start(new Surroundings() {
+            @Override
+            public Runnable lock(Path at) {
+                return () -> free.complete(true);
+            }
+        });
+        write(node.group(GROUP));
+        var unused = node.group(GROUP).submit("block".getBytes(StandardCharsets.UTF_8), WriteOptions.of(TIMEOUT));
+        Await.until("it is being applied", journal::blocked);
+        node.close();
+        assertFalse(free.isDone(), "the applier may still write a snapshot");
+        journal.gate.countDown();
+        Await.until("the directory is free", free::isDone);
+    }
+
+    @Test
+    void aPageOfTheLastRunDoesNotLandInTheDiaryOfTheNext() {
+        cluster = Cluster.of(directory, 2);
+        CompletableFuture<Runnable> page = soon();
+        RunningNode node = start(new Surroundings() {
+            @Override
+            public void run(String name, Runnable task) {
+                if (name.equals("muster-diary")) {
+                    page.complete(task);
+                } else {
+                    REAL.run(name, task);
+                }
+            }
+        });
+        cluster.start(1);
+        Runnable late = page.join();
+        cluster.stop(1);
+        node.close();
+        start(Surroundings.REAL).close();
+        var before = DiaryFile.peek(new FileDevice(cluster.data(0)));
+        late.run();
+        assertEquals(before, DiaryFile.peek(new FileDevice(cluster.data(0))));
+    }
+
+    @Test
+    void whoeverHasHeardOfALeaderMayCallThoughTheStartHasNotReturned() {
+        cluster = Cluster.of(directory, 2).bare();
+        RunningNode node = start(new Surroundings() {
+            @Override
+            public Worker worker(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+                Worker worker = REAL.worker(duty, bell, onFailure);
+                return duty instanceof NodeLoop ? after(Worker.class, worker, "start", goOn::join) : worker;
+            }
+        });
+        cluster.start(1);
+        node.awaitLeader(GROUP, TIMEOUT);
+        write(node.group(GROUP));
+        assertEquals(1, cluster.get(1).read().size());
+    }
+
+    @Test
+    void aRequestThatForgetsADeletedGroupLeavesWhatAnotherHasSeenInItsNamesake() {
+        RunningNode node = startWithKinds(Surroundings.REAL);
+        ClientSession session = ClientSession.begin();
+        write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));
+        node.administration().deleteGroup("g", TIMEOUT);
+        Group namesake = node.administration().createGroup("g", "journal", TIMEOUT);
+        AtomicLong written = new AtomicLong(-1);
+        namesake.in(after(ClientSession.class, session, "token", () -> written.set(write(namesake.in(session)))));
+        assertEquals(written.get(), session.index("g"));
+    }
+}
