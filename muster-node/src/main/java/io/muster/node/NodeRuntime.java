@@ -124,6 +124,7 @@ final class NodeRuntime implements RunningNode {
         if (health.failure() == null) {
             tellStop();
             handOver(deadline);
+            awaitBriefly(() -> parts.statuses().stream().anyMatch(NodeRuntime::changesVoters), deadline);
         }
         parts.admission().shut(health::refusal);
         if (health.failure() == null) {
@@ -158,11 +159,24 @@ final class NodeRuntime implements RunningNode {
                 }
             }
         }
+        awaitBriefly(
+                () -> led.stream().anyMatch(unit -> leads(unit) || status(unit).leader() == 0), deadline);
+    }
+
+    /**
+     * Until the end of a change the old voters need a majority of their own (thesis, section 4.3): two that become
+     * three would be left without one, though the operator sees three.
+     */
+    private static boolean changesVoters(Status seen) {
+        return seen.membership().electorate().joint()
+                || seen.committed().electorate().joint();
+    }
+
+    /** For what takes a few round trips if the others are there. */
+    private void awaitBriefly(BooleanSupplier busy, long deadline) {
         long enough = parts.surroundings().nanoTime()
                 + parts.config().timing().electionTimeout().toNanos();
-        await(
-                () -> led.stream().anyMatch(unit -> leads(unit) || status(unit).leader() == 0),
-                Math.min(deadline, enough));
+        await(busy, Math.min(deadline, enough));
     }
 
     private static boolean leads(NodeParts.Unit unit) {

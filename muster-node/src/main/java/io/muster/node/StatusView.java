@@ -8,6 +8,7 @@ import io.muster.duty.Worker;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
+import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -146,7 +147,7 @@ final class StatusView {
             return null;
         }
         if (!quorum(seen, now)) {
-            return noQuorum(seen.status().membership().electorate().voters());
+            return noQuorum(seen.status().membership().electorate());
         }
         String recovering = recovering(seen, state);
         long lag = lagMillis(seen, state, now);
@@ -173,15 +174,24 @@ final class StatusView {
                 && seen.status().membership().electorate().blockedBy(said::differs);
     }
 
-    private String noQuorum(VoterSet voters) {
+    private String noQuorum(Electorate electorate) {
+        VoterSet voters = electorate.voters();
         if (voters.size() > 0
                 && voters.keys().stream().noneMatch(context.acquaintances().introductions()::mayLead)) {
             return NOBODY_LEADS
                     + " nobody may lead: all voters that were met have muster.leadership.preference=observer";
         }
-        return "MUSTER-0102 no leader with a quorum: this node is in contact with " + liveness.reached(voters.keys())
-                + " of " + voters.size() + " voters, " + voters.majority() + " are needed"
+        return "MUSTER-0102 no leader with a quorum: this node is in contact with " + contact(voters)
+                + (electorate.joint()
+                        ? "; a change of members is under way, and of those before it with "
+                                + contact(electorate.outgoing())
+                        : "")
                 + context.acquaintances().rebuffs();
+    }
+
+    private String contact(VoterSet voters) {
+        return liveness.reached(voters.keys()) + " of " + voters.size() + " voters, " + voters.majority()
+                + " are needed";
     }
 
     private static @Nullable String recovering(GroupSnapshot seen, GroupState state) {

@@ -1,12 +1,15 @@
 package io.muster.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Administration;
 import io.muster.MembershipException;
 import io.muster.MembershipException.Reason;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Message;
+import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
@@ -32,6 +35,38 @@ class MembershipScenarioTest {
             }
         });
         return Objects.requireNonNull(refusal, "the node was down");
+    }
+
+    /** Two voters are becoming three, and for a moment the leader hears no answer; gives the other one of the two. */
+    private SimNode beginAPromotion() {
+        SimNode leader = cluster.leader();
+        SimNode other = cluster.otherThan(leader);
+        String third = cluster.otherThan(leader, other).name();
+        assertEquals(Optional.empty(), refusal(leader, admin -> admin.demote(third, PATIENCE)));
+        cluster.run(500);
+        cluster.drop(message -> message instanceof Message.AppendReply);
+        assertEquals(
+                Optional.of(Reason.UNFINISHED), refusal(leader, admin -> admin.promote(third, Duration.ofMillis(200))));
+        assertTrue(other.status().membership().electorate().joint());
+        cluster.world().scheduler().after(100_000, cluster.world().network()::clearFilters);
+        return other;
+    }
+
+    @Test
+    void aStopInOrderWaitsForTheEndOfAChangeOfVoters() {
+        beginAPromotion().stop();
+        cluster.run(5_000);
+        assertFalse(cluster.leader().status().committed().electorate().joint());
+    }
+
+    @Test
+    void readinessTellsOfTheOldVotersWhileAChangeIsUnderWay() {
+        SimNode lost = beginAPromotion();
+        lost.crash(SimDisk.Loss.NONE);
+        cluster.run(5_000);
+        String reason = cluster.otherThan(lost)
+                .call(running -> String.valueOf(running.status("default").reason()));
+        assertTrue(String.valueOf(reason).endsWith("of those before it with 1 of 2 voters, 2 are needed"), reason);
     }
 
     /** Seed 35200 of members that are replaced: a removal nobody had waited for undid what had just been confirmed. */

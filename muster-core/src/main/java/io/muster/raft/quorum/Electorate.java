@@ -51,6 +51,15 @@ public final class Electorate {
     }
 
     /**
+     * Who voted before the change that is under way, and does until its end.
+     *
+     * @return nobody if there is none
+     */
+    public VoterSet outgoing() {
+        return outgoing;
+    }
+
+    /**
      * Whether a change of the voters is under way.
      *
      * @return true while two sets decide
