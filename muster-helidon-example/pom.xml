@@ -96,7 +96,8 @@
           <forkCount>2</forkCount>
           <!-- The longest one first, the others beside it. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>${test.jvm.args}</argLine>
+          <!-- The processors are for the nodes, not for optimising their callers. -->
+          <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
         <executions>

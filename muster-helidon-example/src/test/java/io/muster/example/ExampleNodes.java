@@ -38,6 +38,8 @@ final class ExampleNodes {
             throw new UncheckedIOException(e);
         }
         List<String> all = new ArrayList<>(List.of(QUICK, "-XX:SharedArchiveFile=" + ARCHIVE.toAbsolutePath()));
+        // most of what a start runs it runs only then
+        all.addAll(List.of("-XX:CompileThresholdScaling=5", "-XX:MetaspaceSize=128m"));
         all.addAll(List.of(options));
         return ProcessCluster.javaJar(JAR, all.toArray(String[]::new));
     }

@@ -221,7 +221,9 @@ final class Cluster implements AutoCloseable {
         keys.put("muster.node.id", "n" + (i + 1));
         keys.put("muster.node.port", ports.get(i).toString());
         keys.put("muster.data.dir", data(i).toString());
-        keys.put("muster.log.segment-size", "36MiB");
+        // each start fills two segments, and there are hundreds of starts
+        keys.put("muster.log.segment-size", "2MiB");
+        keys.put("muster.limits.command-size", "256KiB");
         keys.put("muster.shutdown.timeout", "5s");
         // how full the disk is that tests run on must not show in what nodes say
         keys.put("muster.disk.low-watermark", "0%");
