@@ -132,6 +132,10 @@ class RetryTest {
             } catch (IllegalStateException own) {
                 call.setParameters(new Object[] {1});
             }
+            // so many that the replicas forget their answer
+            for (int i = 0; i < 500; i++) {
+                slow.length("");
+            }
             return call.proceed();
         }
     }

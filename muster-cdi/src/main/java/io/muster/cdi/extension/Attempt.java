@@ -1,6 +1,7 @@
 package io.muster.cdi.extension;
 
 import io.muster.CommandId;
+import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.MusterException;
@@ -26,6 +27,7 @@ final class Attempt {
     private final String write;
     private final Duration timeout;
     private volatile @Nullable CommandId id;
+    private volatile @Nullable CommandResult returned;
     /** Whether a try may have been written to the log: then nothing that a later one hears is definite. */
     private volatile boolean ambiguous;
     /** Whether it has taken key and id of the block. */
@@ -111,9 +113,16 @@ final class Attempt {
      * The write has returned under a timeout, which throws a result away that comes a moment too late: whoever calls
      * again means this call, and gets that result.
      */
-    void returnedUnderTimeout() {
+    void returnedUnderTimeout(CommandResult result) {
+        returned = result;
         ambiguous = true;
         open = false;
+    }
+
+    /** That result, null if there is none. Kept here, since replicas soon forget what they have answered. */
+    @Nullable
+    CommandResult returned() {
+        return returned;
     }
 
     /** There is a result: whoever calls again means another call. */

@@ -95,7 +95,10 @@ final class CallRouter {
             return submit(call, bean, method, group, attempt)
                     .handle((result, failure) -> later(method, attempt, result, failure));
         }
-        CommandResult result;
+        CommandResult result = attempt.returned();
+        if (result != null) {
+            return open(method, attempt, result);
+        }
         try {
             byte[] command = encode(call, bean, method, attempt);
             result = group.call(command, attempt.options(group, method.forward()));
@@ -107,6 +110,10 @@ final class CallRouter {
 
     private CompletableFuture<CommandResult> submit(
             InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, Group group, Attempt attempt) {
+        CommandResult returned = attempt.returned();
+        if (returned != null) {
+            return CompletableFuture.completedFuture(returned);
+        }
         try {
             byte[] command = encode(call, bean, method, attempt);
             return group.submit(command, attempt.options(group, method.forward()));
@@ -126,7 +133,7 @@ final class CallRouter {
 
     private static @Nullable Object open(WriteMethod method, Attempt attempt, CommandResult result) throws Exception {
         if (method.timed() && !Outcomes.isFailure(result.bytes())) {
-            attempt.returnedUnderTimeout();
+            attempt.returnedUnderTimeout(result);
         } else {
             attempt.answered();
         }
