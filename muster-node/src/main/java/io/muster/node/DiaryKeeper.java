@@ -77,7 +77,7 @@ final class DiaryKeeper {
     }
 
     /**
-     * No write begins from now on: it could land in the diary of the next run. Nobody has relied on such a page.
+     * No write begins from now on: it could land in the diary of the next run. It is lost, as in a crash.
      *
      * @return done when none is under way any more
      */

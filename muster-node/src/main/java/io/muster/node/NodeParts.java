@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -105,15 +106,18 @@ record NodeParts(
         threads.courier().stop();
         threads.log().stop();
         List<CompletableFuture<?>> writers = new ArrayList<>();
-        CompletableFuture<?> page = diary.close();
-        writers.add(page);
+
         writers.add(end(threads.log(), "muster-log", deadline));
         writers.add(end(threads.housekeeper(), "muster-bg", deadline));
         writers.add(end(threads.courier(), "muster-courier", deadline));
         threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
-        while (!page.isDone() && deadline - surroundings.nanoTime() > 0) {
-            surroundings.park(this, LOOK_NANOS);
+        await(() -> !diary.isDurable() && health.failure() == null, deadline);
+        CompletableFuture<?> page = diary.close();
+        await(() -> !page.isDone(), deadline);
+        if (!page.isDone()) {
+            leftBehind("muster-diary");
         }
+        writers.add(page);
         CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
         if (all.isDone()) {
             letGo.run();
@@ -124,11 +128,28 @@ record NodeParts(
 
     private CompletableFuture<?> end(Worker thread, String name, long deadline) {
         if (!thread.join(Math.max(LOOK_NANOS, deadline - surroundings.nanoTime()))) {
-            LOG.log(
-                    Level.WARNING,
-                    () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it is left behind");
+            leftBehind(name);
         }
         return thread.ended();
+    }
+
+    private static void leftBehind(String name) {
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it is left behind");
+    }
+
+    /** Lets whoever stops this node wait until a time. */
+    void await(BooleanSupplier busy, long until) {
+        // a stop in order is worth its time also to a thread that was interrupted, but must not spin for it
+        boolean interrupted = Thread.interrupted();
+        while (busy.getAsBoolean() && until - surroundings.nanoTime() > 0) {
+            surroundings.park(this, LOOK_NANOS);
+            interrupted |= Thread.interrupted();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** State of the replicas, as the loop has published it last. */

@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 /** A running node: its parts, and the order in which they stop. */
 final class NodeRuntime implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeRuntime.class.getPackageName());
-    private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
     /** Part of the time of a stop that is spent on calls that are still under way. */
     private static final double DRAIN = 0.7;
 
@@ -120,15 +119,18 @@ final class NodeRuntime implements RunningNode {
         }
         long deadline = parts.surroundings().nanoTime()
                 + parts.config().shutdownTimeout().toNanos();
+        // the rest is for the threads, which must have ended before the directory is free
+        long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
         health.stopping();
         if (health.failure() == null) {
             tellStop();
-            handOver(deadline);
-            awaitBriefly(() -> parts.statuses().stream().anyMatch(NodeRuntime::changesVoters), deadline);
+            handOver(drained);
+            awaitBriefly(() -> parts.statuses().stream().anyMatch(NodeRuntime::changesVoters), drained);
         }
         parts.admission().shut(health::refusal);
         if (health.failure() == null) {
-            drain(deadline);
+            // calls that were accepted: of callers here, and of other nodes if this one leads
+            await(this::busy, drained);
         }
         parts.close(deadline);
         health.stopped();
@@ -187,21 +189,8 @@ final class NodeRuntime implements RunningNode {
         return unit.driver().snapshot().status();
     }
 
-    /** Lets calls finish that were accepted: of callers here, and of other nodes if this one leads. */
-    private void drain(long deadline) {
-        await(this::busy, deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN)));
-    }
-
     private void await(BooleanSupplier busy, long until) {
-        // a stop in order is worth its time also to a thread that was interrupted, but must not spin for it
-        boolean interrupted = Thread.interrupted();
-        while (busy.getAsBoolean() && until - parts.surroundings().nanoTime() > 0 && health.failure() == null) {
-            parts.surroundings().park(this, LOOK_NANOS);
-            interrupted |= Thread.interrupted();
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        parts.await(() -> busy.getAsBoolean() && health.failure() == null, until);
     }
 
     private boolean busy() {

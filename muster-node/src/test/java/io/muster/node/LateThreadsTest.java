@@ -4,6 +4,7 @@ import static io.muster.node.Cluster.GROUP;
 import static io.muster.node.Cluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.muster.Group;
 import io.muster.WriteOptions;
@@ -96,7 +97,7 @@ class LateThreadsTest extends WithCluster {
 
     @Test
     void aPageOfTheLastRunDoesNotLandInTheDiaryOfTheNext() {
-        cluster = Cluster.of(directory, 2);
+        cluster = Cluster.of(directory, 2).with("muster.shutdown.timeout", "2s");
         CompletableFuture<Runnable> page = soon();
         RunningNode node = start(new Surroundings() {
             @Override
@@ -116,6 +117,33 @@ class LateThreadsTest extends WithCluster {
         var before = DiaryFile.peek(new FileDevice(cluster.data(0)));
         late.run();
         assertEquals(before, DiaryFile.peek(new FileDevice(cluster.data(0))));
+    }
+
+    @Test
+    void aStopWaitsForThePageThatIsNotWrittenYet() {
+        cluster = Cluster.of(directory, 2);
+        CompletableFuture<Runnable> page = soon();
+        RunningNode node = start(new Surroundings() {
+            @Override
+            public void run(String name, Runnable task) {
+                if (!name.equals("muster-diary") || !page.complete(task)) {
+                    REAL.run(name, task);
+                }
+            }
+
+            @Override
+            public void park(Object blocker, long nanos) {
+                if (goOn.complete(true)) {
+                    page.join().run();
+                }
+                REAL.park(blocker, nanos);
+            }
+        });
+        var alone = DiaryFile.peek(new FileDevice(cluster.data(0)));
+        cluster.start(1);
+        page.join();
+        node.close();
+        assertNotEquals(alone, DiaryFile.peek(new FileDevice(cluster.data(0))), "it remembers whom it has met");
     }
 
     @Test
