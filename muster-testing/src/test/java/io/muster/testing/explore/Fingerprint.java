@@ -11,7 +11,6 @@ import io.muster.raft.TermRuns;
 import io.muster.raft.quorum.Electorate;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -82,6 +81,8 @@ final class Fingerprint {
 
     private static final Map<Class<?>, List<Field>> FIELDS = new ConcurrentHashMap<>();
 
+    private static final Map<Field, String> NAMES = new ConcurrentHashMap<>();
+
     private final StringBuilder text = new StringBuilder(512);
     private final IdentityHashMap<Object, Boolean> seen = new IdentityHashMap<>();
     private final long persisted;
@@ -135,7 +136,7 @@ final class Fingerprint {
     }
 
     private static String name(Field field) {
-        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+        return NAMES.computeIfAbsent(field, of -> of.getDeclaringClass().getSimpleName() + "." + of.getName());
     }
 
     private static long number(Object from, String field) {
@@ -248,14 +249,9 @@ final class Fingerprint {
 
     private void record(Record it) {
         text.append(it.getClass().getSimpleName()).append('(');
-        for (RecordComponent component : it.getClass().getRecordComponents()) {
-            String name = it.getClass().getSimpleName() + "." + component.getName();
-            for (Field field : fields(it.getClass())) {
-                if (field.getName().equals(component.getName())) {
-                    Object value = value(field, it);
-                    walk(SEQUENCES.contains(name) ? relative((long) value) : value);
-                }
-            }
+        for (Field field : fields(it.getClass())) {
+            Object value = value(field, it);
+            walk(SEQUENCES.contains(name(field)) ? relative((long) value) : value);
         }
         text.append(')');
     }
