@@ -66,7 +66,14 @@ if [ "${file%%/*}" = muster-cdi ] && grep -q 'io.muster.testing.Sim;' "$tree/$fi
     classpath+=:../muster-testing/src/main/resources
     found+=(../muster-testing/src/main/java/io/muster/testing/host/SimNodeFactory.java)
 fi
+[ "${file%%/*}" != muster-helidon-example ] || failure='<<< (FAILURE|ERROR)!$'
 attempt() {
+    if [ "${file%%/*}" = muster-helidon-example ]; then
+        # with Helidon and the bean archives, as only Maven puts them together; this takes minutes
+        (cd .. && mvn --batch-mode --quiet -pl muster-helidon-example -am test -Dcheckstyle.skip "-Dtest=$what" \
+            -Dsurefire.failIfNoSpecifiedTests=false) > "$tree/output" 2>&1
+        return
+    fi
     rm -rf "$tree/classes"
     "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 --release 21 -parameters -proc:none -nowarn -Xmaxerrs 3 -d "$tree/classes" \
         -sourcepath "$sources" -cp "$classpath" "$tree/$file" "${found[@]}" || refuse "$what does not compile $1"

@@ -45,6 +45,35 @@ final class SegmentsTest {
         }
     }
 
+    /** The checkpoint of the next segment must not tell of the record that has found no room in this one. */
+    @Test
+    void aSegmentMayEndBeforeAHardState() {
+        List<Write> unit = new ArrayList<>();
+        for (int term = 1; term <= 2_000; term++) {
+            unit.add(Logs.vote(1, term, term, 3));
+        }
+        SegmentedLog log = Logs.open(device);
+        // keeps the first segment
+        log.write(List.of(append(1, 1, 10)));
+        log.write(unit);
+        log.force();
+        assertTrue(device.list("log").size() >= 3);
+        assertEquals(
+                new HardState(2_000, 3, 0),
+                Logs.openAndReadAll(() -> Logs.open(device), device).restored(1).hardState());
+    }
+
+    /** Direct memory, which the fuzzer does not count. */
+    @Test
+    void aLengthBeyondTheEndOfASegmentCostsNoMemory() {
+        Logs.open(device).close();
+        try (LogDevice.File file = device.open("log/" + device.list("log").getFirst())) {
+            Window window = new Window(file, 512);
+            assertEquals(-1, window.find(0, 24 << 20));
+            assertTrue(window.buffer().capacity() <= file.size());
+        }
+    }
+
     @Test
     @Tag("MU5")
     void theHardStateOfAQuietGroupIsInEverySegment() {

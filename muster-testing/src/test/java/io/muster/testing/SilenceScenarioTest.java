@@ -91,8 +91,9 @@ class SilenceScenarioTest {
         SimNode old = cluster.leader();
         long until = cluster.world().scheduler().now() + 100_000_000;
         old.pause(100_000_000);
-        cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
+        // at once: else it would find the words of its successor when it wakes
         cluster.isolate(old);
+        cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
         cluster.run((int) (until - cluster.world().scheduler().now()) / 1_000 + 50);
         assertFalse(old.still());
         assertFalse(old.leads());

@@ -166,6 +166,8 @@ class WholeNodeTest {
         }
         cluster.run(3_000);
         events.clear();
+        // so that nobody leads for longer than it takes the nodes to look at themselves
+        cluster.world().nodes().forEach(node -> node.slowness().disk(100_000));
         leader.stop();
         cluster.leaderOtherThan(leader, 2_000);
         cluster.run(1_000);

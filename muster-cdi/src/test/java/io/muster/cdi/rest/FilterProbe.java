@@ -1,5 +1,7 @@
 package io.muster.cdi.rest;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.RequestSession;
 import jakarta.ws.rs.container.ContainerRequestContext;
@@ -40,7 +42,11 @@ public final class FilterProbe {
     public boolean answersWithoutRequest() {
         MultivaluedMap<String, Object> answer = new MultivaluedHashMap<>();
         filter.filter(
-                stub(ContainerRequestContext.class, (name, arguments) -> name.equals("getCookies") ? Map.of() : null),
+                stub(ContainerRequestContext.class, (name, arguments) -> {
+                    // no cookie can be made without a REST runtime; whoever looks for one here would delete it
+                    assertEquals("getProperty", name, "all that is asked of such a request");
+                    return null;
+                }),
                 stub(ContainerResponseContext.class, (name, arguments) -> answer));
         return !answer.isEmpty();
     }

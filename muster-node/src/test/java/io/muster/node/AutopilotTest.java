@@ -1,0 +1,50 @@
+package io.muster.node;
+
+import static io.muster.node.Hellos.n2;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.muster.raft.Membership;
+import io.muster.raft.Membership.Change;
+import io.muster.raft.Membership.Standing;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import io.muster.wire.Passport.Wish;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** What n1 does about n2, who has new data, in a group that it leads. */
+class AutopilotTest extends AtTheDoor {
+    /** What becomes of n2, who holds the whole log. */
+    private Membership.Member after(Standing standing, Profile logged) {
+        Membership members =
+                THREE.with(List.of(new Change(N2, standing, logged.encode()))).settled();
+        List<Status.PeerStatus> peers = List.of(new Status.PeerStatus(N2, 3, 4, 0, 0));
+        Status seen =
+                new Status(Role.LEADER, 1, N1, 3, 3, 3, 3, 3, 0, members, 3, members, 0, 0, Status.Backlog.NONE, peers);
+        PlainPorts plain = new PlainPorts(true);
+        Autopilot pilot = new Autopilot(new PlainPorts(true, plain.sent(), plain.config(), plain.metrics(), door));
+        List<Change> due = pilot.due(seen, 0);
+        return Objects.requireNonNull((due.isEmpty() ? members : members.with(due)).member(N2));
+    }
+
+    @Test
+    void whomAnotherGroupHasTakenInAgainIsTakenInWithoutAsking() {
+        status = status(naming(6), 3, 3);
+        assertNull(answer(6, 1, 101));
+        Membership.Member next = after(Standing.VOTER, Profile.of("n2").withData(5));
+        assertEquals(Standing.LEARNER, next.standing());
+        assertEquals(6, Profile.of(next).data());
+    }
+
+    @Test
+    void aLearnerGetsItsVoteOnlyWhenItKnowsThatItMayUseIt() {
+        Profile rising = Profile.of("n2").withData(6).rising(true);
+        status = status(naming(6), 3, 3);
+        assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
+        assertEquals(Standing.LEARNER, after(Standing.LEARNER, rising).standing());
+        assertNull(answer(n2(6, 1, 100, Wish.NOTHING), false));
+        assertEquals(Standing.VOTER, after(Standing.LEARNER, rising).standing());
+    }
+}
