@@ -443,7 +443,7 @@ public final class SimDisk implements LogDevice {
                 file.failForce(failure);
                 throw breaks(name + ": " + IO_ERROR);
             }
-            if (forcing == Failpoint.FORCE_BATCH) {
+            if (forcing == Failpoint.FORCE_BATCH && file.awaitsBatch()) {
                 epoch++;
                 file.force(epoch);
             } else {

@@ -95,6 +95,11 @@ final class SimFile {
         return bytes;
     }
 
+    /** Whether the last write that waits is of whole sectors, as batches are. One that takes a footer away is not. */
+    boolean awaitsBatch() {
+        return !pending.isEmpty() && pending.getLast().bytes.length % SECTOR == 0;
+    }
+
     void force(long epoch) {
         for (Pending each : pending) {
             System.arraycopy(each.bytes, 0, platter, each.position, each.bytes.length);

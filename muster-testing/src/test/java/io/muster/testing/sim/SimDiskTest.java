@@ -372,4 +372,23 @@ class SimDiskTest {
         assertThrows(SimCrash.class, file::force);
         file.force();
     }
+
+    /** Seed 6226933: the last batch was damaged, which nobody can tell from a torn one. */
+    @Test
+    void aFooterThatIsTakenAwayProvesNoBatch() {
+        durable(SEGMENT);
+        durable(OTHER);
+        LogDevice.File newest = disk.open(OTHER);
+        newest.write(4096, bytes(512, 1));
+        newest.force();
+        LogDevice.File older = disk.open(SEGMENT);
+        older.write(4096, bytes(64, 0));
+        older.force();
+        assertTrue(disk.damage().proven(new SplittableRandom(1)).isEmpty());
+        newest.write(4608, bytes(512, 2));
+        newest.force();
+        assertEquals(
+                OTHER,
+                disk.damage().proven(new SplittableRandom(1)).orElseThrow().file());
+    }
 }
