@@ -46,6 +46,8 @@ final class DiaryFile {
     private final @Nullable LogDevice device;
     private long page;
     private Diary diary;
+    // whether the present page was only read, perhaps from the page cache
+    private boolean doubtful;
 
     private DiaryFile(@Nullable LogDevice device, Diary diary, long page) {
         this.device = device;
@@ -69,6 +71,7 @@ final class DiaryFile {
         try {
             DiaryFile found = device.exists(NAME) ? read(device) : null;
             if (found != null && isWhole(device)) {
+                found.doubtful = true;
                 return found;
             }
             if (device.exists(NEW)) {
@@ -191,6 +194,9 @@ final class DiaryFile {
         if (device != null) {
             long number = page + 1;
             try (LogDevice.File file = device.open(NAME)) {
+                if (doubtful) {
+                    confirm(file);
+                }
                 file.write((number & 1) * SLOT, encode(next, number));
                 file.force();
             } catch (UncheckedIOException e) {
@@ -199,5 +205,17 @@ final class DiaryFile {
             page = number;
         }
         diary = next;
+    }
+
+    /**
+     * The last run may have ended before its force, or by it: then the slot that is written next is the only durable
+     * one. A force alone would not do, since Linux takes the pages of a failed one for clean (F6).
+     */
+    private void confirm(LogDevice.File file) {
+        ByteBuffer slot = ByteBuffer.allocate(SLOT);
+        file.read((page & 1) * SLOT, slot);
+        file.write((page & 1) * SLOT, slot.clear());
+        file.force();
+        doubtful = false;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.log.CrashDevice;
 import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +69,32 @@ class DiaryFileTest {
         damage(1);
         assertEquals(FRESH, open().diary());
         assertEquals(FRESH, open().diary(), "and that one is whole again");
+    }
+
+    /** Seeds 6239299 and 6264140: peers had met a start that the diary then forgot, and took it for an old copy. */
+    @Test
+    void aDurablePageOutlivesAFailedForceAndAPowerLossAtTheNextStart() {
+        Diary met = FRESH.started(1);
+        for (int seed = 0; seed < 100; seed++) {
+            CrashDevice disk = new CrashDevice();
+            DiaryFile first = DiaryFile.open(disk, FRESH);
+            first.write(met);
+            disk.forgetOnFailedForce(true);
+            disk.failWith((op, name) -> {
+                if (op == CrashDevice.Op.FORCE) {
+                    throw CrashDevice.refusal("planted");
+                }
+            });
+            assertThrows(LogFailedException.class, () -> first.write(met.settled()));
+            disk.failWith((op, name) -> {});
+
+            DiaryFile second = DiaryFile.open(disk, FRESH);
+            disk.crashAfter(seed % 4);
+            assertThrows(CrashDevice.Crash.class, () -> LongStream.range(2, 9)
+                    .forEach(life -> second.write(second.diary().started(life))));
+            disk.restart(new SplittableRandom(seed), 4);
+            assertTrue(DiaryFile.open(disk, FRESH).diary().lives().contains(1L), "seed " + seed);
+        }
     }
 
     /** Seed 10001162: a full disk had left the beginning of a file, and each start failed at its end. */
