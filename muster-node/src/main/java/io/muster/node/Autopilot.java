@@ -119,7 +119,7 @@ final class Autopilot {
             // a connection of its former life may stand for a while, if its machine went without a word
             Passport last = node.acquaintances().introductions().of(member.key());
             boolean former = last != null && last.data() != shown;
-            if (asks || former || !node.connected(member.key())) {
+            if (asks || former || !node.speaks(member.key())) {
                 // it has lost these data as well, and the next ones were refused until the log names them
                 pending = true;
             } else {

@@ -67,6 +67,12 @@ final class NodeContext implements NodePorts {
     }
 
     @Override
+    public boolean speaks(long peer) {
+        return transport.silenceNanos(peer)
+                < 2 * config.timing().heartbeatInterval().toNanos();
+    }
+
+    @Override
     public boolean connected(long peer) {
         return transport.connected(peer);
     }

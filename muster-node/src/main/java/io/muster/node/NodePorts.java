@@ -25,6 +25,9 @@ interface NodePorts {
     /** Whether there is a connection to a node. */
     boolean connected(long peer);
 
+    /** Whether a peer was heard just now: a connection outlasts a machine that has gone without a word. */
+    boolean speaks(long peer);
+
     /** Id of a node, null if it is none of ours. */
     @Nullable
     String nameOf(long key);

@@ -83,6 +83,11 @@ record PlainPorts(
     }
 
     @Override
+    public boolean speaks(long peer) {
+        return connected;
+    }
+
+    @Override
     public String nameOf(long key) {
         return "n" + key;
     }

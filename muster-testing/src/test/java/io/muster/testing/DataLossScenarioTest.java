@@ -11,6 +11,7 @@ import io.muster.testing.sim.SimData;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,30 @@ class DataLossScenarioTest {
 
         cluster.world().network().heal();
         cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));
+    }
+
+    /** Seed 6313014: the same by a later leader, who had never met its new life. */
+    @Test
+    @Tag("F12")
+    void aLaterLeaderDoesNotNameANodeByTheDataOfItsFormerLife() {
+        SimCluster cluster = SimCluster.start(73, THREE);
+        SimNode leader = cluster.leader();
+        SimNode wiped = cluster.otherThan(leader);
+        SimNode next = cluster.otherThan(leader, wiped);
+        cluster.run(1_000);
+        wiped.crash(SimDisk.Loss.ALL);
+        wiped.data().wipe();
+        cluster.world().network().cut(wiped.index(), next.index());
+        wiped.start();
+        cluster.await("it to have asked", 5_000, () -> !votes(leader, wiped));
+        cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));
+        cluster.run(500);
+        leader.call(running -> {
+            running.administration().transfer("default", next.name(), Duration.ofSeconds(5));
+            return true;
+        });
+        cluster.run(1_000);
+        assertTrue(next.leads() && votes(next, wiped));
     }
 
     @Test
