@@ -63,7 +63,12 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
             String ready = victim.http().get("/health/ready").body();
             Scene.demand(
                     ready.contains("MUSTER-0201"), "node " + victim.id() + " does not say that it is full: " + ready);
-            Scene.demand(last(victim) < last(next), "the log of node " + victim.id() + " has not stood still");
+            // it has handed over with some room left, and follows until that is gone
+            Await.until("the log of node " + victim.id() + " stands still", PATIENCE, () -> {
+                long held = last(victim);
+                scene.progress().await(Target.WRITES);
+                return last(victim) == held && held < last(next);
+            });
         } finally {
             delete(ballast);
         }
