@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +27,7 @@ public final class SimNode {
     private final SplittableRandom random;
     private final SimDisk disk;
     private final SimClock clock;
-    private final List<SimReplica> replicas = new ArrayList<>();
-    // in the order in which production has numbered them for the first time
-    private int[] ids = {};
+    private final SimReplicas replicas = new SimReplicas(this);
     private int incarnation;
     private boolean starting;
     private boolean stopping;
@@ -54,9 +51,7 @@ public final class SimNode {
 
     /** Takes part in a group. */
     void join(SimGroup group) {
-        SimReplica replica = new SimReplica(this, group);
-        replicas.add(replica);
-        group.join(replica);
+        replicas.join(group);
     }
 
     /**
@@ -114,7 +109,7 @@ public final class SimNode {
      * @return of the last run if it does not run
      */
     public Status status() {
-        return replicas.getFirst().status();
+        return replicas.get(0).status();
     }
 
     /**
@@ -127,18 +122,9 @@ public final class SimNode {
         return replicas.get(group);
     }
 
-    /** The replica with an id of production, which first names its groups in their order, then those it has made. */
+    /** The replica with an id of production. */
     SimReplica replica(int id) {
-        for (int i = 0; i < ids.length; i++) {
-            if (ids[i] == id) {
-                return replicas.get(i);
-            }
-        }
-        if (ids.length == replicas.size()) {
-            return world.created(id).replica(index);
-        }
-        ids = IntStream.concat(IntStream.of(ids), IntStream.of(id)).toArray();
-        return replicas.get(ids.length - 1);
+        return replicas.withId(id);
     }
 
     /**
@@ -156,7 +142,7 @@ public final class SimNode {
      * @return the same one for all runs
      */
     public SimData data() {
-        return new SimData(this, replicas);
+        return new SimData(this, replicas.lasting());
     }
 
     /**
@@ -287,7 +273,7 @@ public final class SimNode {
         count(loss == SimDisk.Loss.NONE ? "crashes of the process" : "crashes by power loss");
         if (leads()) {
             count("crashes of a leader");
-            count(replicas.getFirst().rests() ? "silence: crashes of a leader" : "crashes of a speaking leader");
+            count(replicas.get(0).rests() ? "silence: crashes of a leader" : "crashes of a speaking leader");
         }
         end();
         disk.stop(loss);
@@ -346,7 +332,7 @@ public final class SimNode {
 
     private void boot() {
         List<SimState> fresh = new ArrayList<>();
-        for (int group = 0; group < replicas.size(); group++) {
+        for (int group = 0; group < replicas.lasting().size(); group++) {
             fresh.add(states.fresh(this, group));
         }
         SimRun next = new SimRun(this, fresh);
@@ -357,7 +343,7 @@ public final class SimNode {
     /** Begins a life. */
     void begin(SimRun next, Runnable boot) {
         clock.restart(random.nextLong());
-        replicas.forEach(SimReplica::starting);
+        replicas.lasting().forEach(SimReplica::starting);
         world.starting(index);
         slowness.reborn();
         run = next;
@@ -495,6 +481,6 @@ public final class SimNode {
     @Override
     public String toString() {
         return name() + (running() ? " runs " : " down ") + status() + " durable "
-                + replicas.getFirst().journal().durableState();
+                + replicas.get(0).journal().durableState();
     }
 }
