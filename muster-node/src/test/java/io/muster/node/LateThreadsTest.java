@@ -5,7 +5,9 @@ import static io.muster.node.Cluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.WriteOptions;
 import io.muster.duty.Bell;
@@ -13,6 +15,9 @@ import io.muster.duty.Duty;
 import io.muster.duty.Worker;
 import io.muster.log.FileDevice;
 import io.muster.read.ClientSession;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionToken;
+import io.muster.read.SessionTokenException;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.lang.reflect.Proxy;
@@ -60,11 +65,17 @@ class LateThreadsTest extends WithCluster {
 
     /** Lets something happen just before a method returns. */
     private static <T> T after(Class<T> type, T real, String name, Runnable meanwhile) {
+        return around(type, real, name, () -> {}, meanwhile);
+    }
+
+    private static <T> T around(Class<T> type, T real, String name, Runnable before, Runnable meanwhile) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (any, method, given) -> {
-            Object result = method.invoke(real, given);
-            if (method.getName().equals(name)) {
-                meanwhile.run();
+            if (!method.getName().equals(name)) {
+                return method.invoke(real, given);
             }
+            before.run();
+            Object result = method.invoke(real, given);
+            meanwhile.run();
             return result;
         }));
     }
@@ -172,5 +183,22 @@ class LateThreadsTest extends WithCluster {
         AtomicLong written = new AtomicLong(-1);
         namesake.in(after(ClientSession.class, session, "token", () -> written.set(write(namesake.in(session)))));
         assertEquals(written.get(), session.index("g"));
+    }
+
+    @Test
+    void aRequestWithAMadeUpPositionLeavesWhatAnotherHasSeenSince() {
+        Group group = startWithKinds(Surroundings.REAL).group(GROUP);
+        ClientSession session = ClientSession.begin();
+        write(group.in(session));
+        SessionToken real = session.token(GROUP).orElseThrow();
+        SessionToken madeUp = new SessionToken(real.cluster(), GROUP, Long.MAX_VALUE);
+        // whenever the slow request has looked, another one is refused, begins anew and sees something
+        Group slow = group.in(around(ClientSession.class, session, "token", () -> session.saw(madeUp), () -> {
+            session.forget(madeUp);
+            session.saw(real);
+        }));
+        assertThrows(
+                SessionTokenException.class, () -> slow.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), () -> 1));
+        assertEquals(real.index(), session.index(GROUP));
     }
 }
