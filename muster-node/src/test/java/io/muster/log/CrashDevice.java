@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +104,7 @@ public final class CrashDevice implements LogDevice {
     private TreeMap<String, Content> names = new TreeMap<>();
     private TreeMap<String, Content> durableNames = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
+    private final Set<String> directories = new TreeSet<>();
     private Fault fault = (op, name) -> {};
     private int operations;
     private int crashAt = Integer.MAX_VALUE;
@@ -112,6 +115,15 @@ public final class CrashDevice implements LogDevice {
 
     public void failWith(Fault next) {
         fault = next;
+    }
+
+    /** All operations of a kind fail from now on. */
+    public void failAt(Op kind) {
+        failWith((op, name) -> {
+            if (op == kind) {
+                throw refusal("planted");
+            }
+        });
     }
 
     /** An operation that fails with an I/O error. */
@@ -217,6 +229,7 @@ public final class CrashDevice implements LogDevice {
         Content content = new Content(new byte[(int) size], new byte[(int) size], size == 0);
         names.put(name, content);
         changes.add(new Change(null, name, content));
+        directories.add(directoryOf(changes.getLast()));
         return new OpenFile(name, content);
     }
 
@@ -279,7 +292,7 @@ public final class CrashDevice implements LogDevice {
 
     @Override
     public boolean exists(String name) {
-        return names.containsKey(name);
+        return names.containsKey(name) || directories.contains(name);
     }
 
     private final class OpenFile implements File {
