@@ -46,8 +46,6 @@ final class DiaryFile {
     private final @Nullable LogDevice device;
     private long page;
     private Diary diary;
-    // whether the present page was only read, perhaps from the page cache
-    private boolean doubtful;
 
     private DiaryFile(@Nullable LogDevice device, Diary diary, long page) {
         this.device = device;
@@ -71,7 +69,7 @@ final class DiaryFile {
         try {
             DiaryFile found = device.exists(NAME) ? read(device) : null;
             if (found != null && isWhole(device)) {
-                found.doubtful = true;
+                found.confirm(device);
                 return found;
             }
             if (device.exists(NEW)) {
@@ -194,9 +192,6 @@ final class DiaryFile {
         if (device != null) {
             long number = page + 1;
             try (LogDevice.File file = device.open(NAME)) {
-                if (doubtful) {
-                    confirm(file);
-                }
                 file.write((number & 1) * SLOT, encode(next, number));
                 file.force();
             } catch (UncheckedIOException e) {
@@ -208,14 +203,14 @@ final class DiaryFile {
     }
 
     /**
-     * The last run may have ended before its force, or by it: then the slot that is written next is the only durable
-     * one. A force alone would not do, since Linux takes the pages of a failed one for clean (F6).
+     * The last run may have ended before its force, or by it: then this page, or the name of the file, stands in the
+     * page cache only. A force alone would not do, since Linux takes the pages of a failed one for clean (F6).
      */
-    private void confirm(LogDevice.File file) {
-        ByteBuffer slot = ByteBuffer.allocate(SLOT);
-        file.read((page & 1) * SLOT, slot);
-        file.write((page & 1) * SLOT, slot.clear());
-        file.force();
-        doubtful = false;
+    private void confirm(LogDevice directory) {
+        try (LogDevice.File file = directory.open(NAME)) {
+            file.write((page & 1) * SLOT, encode(diary, page));
+            file.force();
+        }
+        directory.forceDirectory("");
     }
 }

@@ -80,11 +80,7 @@ class DiaryFileTest {
             DiaryFile first = DiaryFile.open(disk, FRESH);
             first.write(met);
             disk.forgetOnFailedForce(true);
-            disk.failWith((op, name) -> {
-                if (op == CrashDevice.Op.FORCE) {
-                    throw CrashDevice.refusal("planted");
-                }
-            });
+            disk.failAt(CrashDevice.Op.FORCE);
             assertThrows(LogFailedException.class, () -> first.write(met.settled()));
             disk.failWith((op, name) -> {});
 
@@ -95,6 +91,30 @@ class DiaryFileTest {
             disk.restart(new SplittableRandom(seed), 4);
             assertTrue(DiaryFile.open(disk, FRESH).diary().lives().contains(1L), "seed " + seed);
         }
+    }
+
+    @Test
+    void aDiaryWhoseMakerWasKilledOutlivesAPowerLoss() {
+        CrashDevice disk = new CrashDevice();
+        disk.failAt(CrashDevice.Op.FORCE_DIRECTORY);
+        assertThrows(LogFailedException.class, () -> DiaryFile.open(disk, FRESH));
+        disk.failWith((op, name) -> {});
+        DiaryFile.open(disk, FRESH).write(FRESH.started(1));
+        disk.restart(new SplittableRandom(1), 0);
+        assertEquals(FRESH.started(1), DiaryFile.open(disk, FRESH).diary());
+    }
+
+    @Test
+    void thePageThatAStartHasFoundIsThereAfterAPowerLoss() {
+        CrashDevice disk = new CrashDevice();
+        DiaryFile first = DiaryFile.open(disk, FRESH);
+        disk.forgetOnFailedForce(true);
+        disk.failAt(CrashDevice.Op.FORCE);
+        assertThrows(LogFailedException.class, () -> first.write(FRESH.started(1)));
+        disk.failWith((op, name) -> {});
+        Diary found = DiaryFile.open(disk, FRESH).diary();
+        disk.restart(new SplittableRandom(1), 0);
+        assertEquals(found, DiaryFile.open(disk, FRESH).diary());
     }
 
     /** Seed 10001162: a full disk had left the beginning of a file, and each start failed at its end. */
