@@ -79,6 +79,7 @@ public final class IdentityFile {
             Optional<IdentityFile> found = device.exists(NAME) ? read(device) : Optional.empty();
             if (found.isPresent()) {
                 found.get().demand(owner, blockBytes);
+                found.get().confirmSuccessor();
                 if (device.list(LOG).isEmpty()) {
                     // whoever made it may have failed to force its name, and a log must never be without it
                     device.forceDirectory("");
@@ -331,6 +332,7 @@ public final class IdentityFile {
      * @throws UncheckedIOException if the disk refuses; then nobody knows whether it was noted
      */
     public void succeed(LogIdentity.Successor successor) {
+
         update(identity.cleanStop(), identity.cleanBatchSeq(), successor);
         // if the newer copy is damaged one day the node must not be found in its old cluster again
         update(identity.cleanStop(), identity.cleanBatchSeq(), successor);
@@ -346,7 +348,20 @@ public final class IdentityFile {
                 cleanStop,
                 cleanBatchSeq,
                 successor);
-        long seq = slotSeq + 1;
+        store(next, slotSeq + 1);
+    }
+
+    /**
+     * Whoever noted it may have ended before its force, or by it. Then a power loss would bring the old cluster back,
+     * or tear the other copy, which differs in several sectors.
+     */
+    private void confirmSuccessor() {
+        if (identity.successor() != null) {
+            store(identity, slotSeq);
+        }
+    }
+
+    private void store(LogIdentity next, long seq) {
         try (LogDevice.File file = device.open(NAME)) {
             file.write((seq & 1) * SLOT, encode(next, seq));
             file.force();

@@ -89,6 +89,39 @@ final class IdentityFileTest {
 
     @Test
     @Tag("F44")
+    void aSecondTryToLeaveTheClusterDoesNotTearTheOnlyDurableCopy() {
+        for (int seed = 0; seed < 400; seed++) {
+            CrashDevice disk = new CrashDevice();
+            IdentityFile killed = open(disk, Logs.OWNER, 1);
+            LogIdentity.Successor successor = killed.identity().succeededBy(new UUID(7, 8), 99);
+            disk.crashAfter(seed / 4 % 4);
+            assertThrows(CrashDevice.Crash.class, () -> killed.succeed(successor));
+            disk.crashAfter(Integer.MAX_VALUE);
+
+            IdentityFile second = open(disk, Logs.OWNER, 2);
+            disk.crashAfter(seed % 4);
+            assertThrows(CrashDevice.Crash.class, () -> second.succeed(successor));
+            disk.restart(new SplittableRandom(seed), 4);
+            assertTrue(IdentityFile.peek(disk).isPresent(), "seed " + seed);
+        }
+    }
+
+    @Test
+    @Tag("F44")
+    void theClusterThatAStartHasFoundIsThereAfterAPowerLoss() {
+        IdentityFile killed = open(device, Logs.OWNER, 1);
+        LogIdentity.Successor successor = killed.identity().succeededBy(new UUID(7, 8), 99);
+        killed.succeed(successor);
+        device.crashAfter(1);
+        assertThrows(CrashDevice.Crash.class, () -> killed.succeed(successor.completed()));
+        device.crashAfter(Integer.MAX_VALUE);
+        LogIdentity found = open(device, Logs.OWNER, 2).identity();
+        device.restart(new SplittableRandom(3), 0);
+        assertEquals(found, open(device, Logs.OWNER, 2).identity());
+    }
+
+    @Test
+    @Tag("F44")
     void everyClusterThatWasGivenUpIsRememberedOnce() {
         IdentityFile file = open(device, Logs.OWNER, 1);
         UUID first = file.identity().clusterId();
