@@ -36,13 +36,22 @@ final class SnapshotFileWriter extends SnapshotWriter {
         this.header = header;
     }
 
-    /** Writes the header of a new file. */
+    /** Writes the header. */
     void begin() {
         file.write(0, header.encode());
     }
 
-    /** Whether an existing file may be the beginning of this snapshot. */
-    boolean continues() {
+    /** Takes up an existing file; false if it cannot be the beginning of this snapshot. */
+    boolean resume() {
+        boolean continues = continues();
+        if (continues) {
+            // like the chunks, the header may stand in pages that a failed force has left clean (F6)
+            begin();
+        }
+        return continues;
+    }
+
+    private boolean continues() {
         try {
             long most = header.trailerAt(expected().bytes()) + SnapshotHeader.TRAILER;
             return file.size() <= most && SnapshotHeader.read(file, name).equals(header);

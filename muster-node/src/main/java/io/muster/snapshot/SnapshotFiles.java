@@ -64,8 +64,8 @@ final class SnapshotFiles implements SnapshotStore {
         }
         names.stream().filter(name -> name.endsWith(BAD)).forEach(name -> store.lookAgain(DIRECTORY + "/" + name));
         try {
-            if (!names.isEmpty()) {
-                // a name that a crash has kept from being forced may be seen, and gone after the next power loss
+            if (!names.isEmpty() || device.exists(DIRECTORY)) {
+                // what was not forced is undone by the next power loss: a name that is seen, and one that is deleted
                 device.forceDirectory(DIRECTORY);
             }
             return store;
@@ -198,7 +198,7 @@ final class SnapshotFiles implements SnapshotStore {
         SnapshotFileWriter writer = new SnapshotFileWriter(this, name, device.open(name), header, expected);
         boolean continues = false;
         try {
-            continues = writer.continues();
+            continues = writer.resume();
         } finally {
             if (!continues) {
                 writer.abort();

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.log.CrashDevice;
+import io.muster.raft.Membership;
 import io.muster.raft.SnapshotMark;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,19 +120,18 @@ class SnapshotCrashTest {
     @Test
     @Tag("F6")
     void aDownloadDoesNotBuildOnWhatOnlyThePageCacheHolds() {
+        // so many members that the header has sectors of its own
+        Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 60).toArray());
+        SnapshotMark mark = new SnapshotMark(mark(20).last(), many.encode());
         byte[] all = content(20, BYTES);
         CrashDevice disk = new CrashDevice();
         disk.forgetOnFailedForce(true);
-        SnapshotWriter killed = Snapshots.open(disk).receive(1, mark(20), contentOf(all));
-        disk.failWith((op, name) -> {
-            if (op == CrashDevice.Op.FORCE) {
-                throw CrashDevice.refusal("no force");
-            }
-        });
+        SnapshotWriter killed = Snapshots.open(disk).receive(1, mark, contentOf(all));
+        disk.failAt(CrashDevice.Op.FORCE);
         assertThrows(UncheckedIOException.class, () -> killed.write(all, 0, BYTES));
         disk.failWith((op, name) -> {});
         SnapshotStore next = Snapshots.open(disk);
-        SnapshotWriter writer = next.resume(1, mark(20)).orElseThrow();
+        SnapshotWriter writer = next.resume(1, mark).orElseThrow();
         while (writer.recover()) {
             assertTrue(writer.length() <= BYTES);
         }
@@ -138,7 +139,18 @@ class SnapshotCrashTest {
         writer.write(all, 8 * CHUNK, BYTES - 8 * CHUNK);
         writer.commit();
         disk.restart(random, 0);
-        assertArrayEquals(all, Snapshots.read(Snapshots.open(disk), 1, mark(20)));
+        assertArrayEquals(all, Snapshots.read(Snapshots.open(disk), 1, mark));
+    }
+
+    /** It would be laid over the log of a new group of the same name. */
+    @Test
+    void theSnapshotOfARetiredGroupDoesNotComeBackAfterTheNextStart() {
+        CrashDevice disk = new CrashDevice();
+        Snapshots.take(Snapshots.open(disk), 1, 10, BYTES);
+        Snapshots.open(disk).forget(1);
+        assertEquals(List.of(), Snapshots.open(disk).marks(1));
+        disk.restart(random, 0);
+        assertEquals(List.of(), Snapshots.open(disk).marks(1));
     }
 
     private static SnapshotContent contentOf(byte[] all) {
