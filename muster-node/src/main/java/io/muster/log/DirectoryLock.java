@@ -55,6 +55,9 @@ public final class DirectoryLock implements AutoCloseable {
                     "cannot make the data directory: name a directory that this process may write",
                     e);
         }
+        if (!Files.exists(directory.resolve(IdentityFile.NAME))) {
+            FileDevice.forceWayTo(directory);
+        }
         return take(directory, false);
     }
 

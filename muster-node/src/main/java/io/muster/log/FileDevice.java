@@ -87,6 +87,17 @@ public final class FileDevice implements LogDevice {
         }
     }
 
+    /** Forces the names that lead to a directory which somebody else has made, perhaps a moment ago. */
+    static void forceWayTo(Path path) {
+        for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
+            try {
+                forcePath(above);
+            } catch (IOException e) {
+                return; // not ours to read, or the image of a container: no reason not to start
+            }
+        }
+    }
+
     /** What the file system refused, with the path and in words. */
     static UncheckedIOException refused(Path path, IOException e) {
         return refused(path, "", e);

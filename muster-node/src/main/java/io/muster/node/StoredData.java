@@ -313,6 +313,9 @@ final class StoredData implements DataDirectory {
         Optional<LogIdentity> identity = IdentityFile.peek(device);
         if (identity.isPresent()) {
             Files.copy(directory.resolve(IdentityFile.NAME), aside.resolve(IdentityFile.NAME));
+            try (LogDevice.File copy = device.open(aside.getFileName() + "/" + IdentityFile.NAME)) {
+                copy.force();
+            }
             move(List.of(LOG, SNAPSHOTS), aside, device);
             // it names the cluster, so that the node finds it again whatever is configured
             IdentityFile.renew(device, identity.get(), surroundings.random(), surroundings.clock());
@@ -345,6 +348,7 @@ final class StoredData implements DataDirectory {
                 Files.move(file, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         }
+        device.forceDirectory(String.valueOf(aside.getFileName()));
         device.forceDirectory("");
     }
 }
