@@ -30,6 +30,9 @@ final class Autopilot {
     // when members are named that have introduced themselves, though others have not
     private long nameAt;
     private boolean naming;
+    // what members were compared with last, and since when
+    private Membership compared = Membership.NONE;
+    private long comparedSince;
 
     Autopilot(NodePorts node) {
         this.node = node;
@@ -59,7 +62,7 @@ final class Autopilot {
         news = others.news();
         List<Membership.Change> due = new ArrayList<>();
         present(seen, due);
-        again(seen.membership(), due);
+        again(seen.membership(), now, due);
         claims(seen.membership(), due);
         List<Membership.Change> all = completed(seen.membership(), due);
         if (due.isEmpty() && !all.isEmpty() && !isWorthAnEntry(seen.membership(), all, now)) {
@@ -107,7 +110,11 @@ final class Autopilot {
      * Members that other groups have taken in again, with other data than this one knows them by. They do not ask any
      * more.
      */
-    private void again(Membership group, List<Membership.Change> due) {
+    private void again(Membership group, long now, List<Membership.Change> due) {
+        if (!group.equals(compared)) {
+            compared = group;
+            comparedSince = now;
+        }
         for (Membership.Member member : group.members()) {
             Profile logged = Profile.of(member);
             long shown = node.acquaintances().data(member.key());
@@ -119,12 +126,18 @@ final class Autopilot {
             // a connection of its former life may stand for a while, if its machine went without a word
             Passport last = node.acquaintances().introductions().of(member.key());
             boolean former = last != null && last.data() != shown;
+            // that life had ended before the log could name the next one, so whoever was heard since is not it
+            boolean lives = node.silenceNanos(member.key()) <= now - comparedSince;
             if (asks || former || !node.speaks(member.key())) {
                 // it has lost these data as well, and the next ones were refused until the log names them
                 pending = true;
-            } else {
+            } else if (lives) {
                 boolean witness = node.acquaintances().introductions().witness(member.key(), logged);
                 again(member, logged.withData(shown).witness(witness), due);
+            } else {
+                // no vote for data that may be gone
+                due.removeIf(change -> change.key() == member.key());
+                pending = true;
             }
         }
     }

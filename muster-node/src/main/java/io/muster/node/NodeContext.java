@@ -67,9 +67,8 @@ final class NodeContext implements NodePorts {
     }
 
     @Override
-    public boolean speaks(long peer) {
-        return transport.silenceNanos(peer)
-                < 2 * config.timing().heartbeatInterval().toNanos();
+    public long silenceNanos(long peer) {
+        return transport.silenceNanos(peer);
     }
 
     @Override

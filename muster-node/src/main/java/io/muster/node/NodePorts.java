@@ -25,8 +25,13 @@ interface NodePorts {
     /** Whether there is a connection to a node. */
     boolean connected(long peer);
 
+    /** How long nothing has come from a peer; {@link Long#MAX_VALUE} without a connection. */
+    long silenceNanos(long peer);
+
     /** Whether a peer was heard just now: a connection outlasts a machine that has gone without a word. */
-    boolean speaks(long peer);
+    default boolean speaks(long peer) {
+        return silenceNanos(peer) < 2 * config().timing().heartbeatInterval().toNanos();
+    }
 
     /** Id of a node, null if it is none of ours. */
     @Nullable

@@ -18,14 +18,21 @@ import org.junit.jupiter.api.Test;
 class AutopilotTest extends AtTheDoor {
     /** What becomes of n2, who holds the whole log. */
     private Membership.Member after(Standing standing, Profile logged) {
+        return after(standing, logged, 0, 0);
+    }
+
+    /** The same some time after the leader has seen this configuration, when n2 has been silent for some time. */
+    private Membership.Member after(Standing standing, Profile logged, long nanos, long silence) {
         Membership members =
                 THREE.with(List.of(new Change(N2, standing, logged.encode()))).settled();
         List<Status.PeerStatus> peers = List.of(new Status.PeerStatus(N2, 3, 4, 0, 0));
         Status seen =
                 new Status(Role.LEADER, 1, N1, 3, 3, 3, 3, 3, 0, members, 3, members, 0, 0, Status.Backlog.NONE, peers);
         PlainPorts plain = new PlainPorts(true);
-        Autopilot pilot = new Autopilot(new PlainPorts(true, plain.sent(), plain.config(), plain.metrics(), door));
-        List<Change> due = pilot.due(seen, 0);
+        Autopilot pilot =
+                new Autopilot(new PlainPorts(true, silence, plain.sent(), plain.config(), plain.metrics(), door));
+        pilot.due(seen, 0);
+        List<Change> due = pilot.due(seen, nanos);
         return Objects.requireNonNull((due.isEmpty() ? members : members.with(due)).member(N2));
     }
 
@@ -36,6 +43,18 @@ class AutopilotTest extends AtTheDoor {
         Membership.Member next = after(Standing.VOTER, Profile.of("n2").withData(5));
         assertEquals(Standing.LEARNER, next.standing());
         assertEquals(6, Profile.of(next).data());
+    }
+
+    @Test
+    void whatWasHeardBeforeTheLogNamedOtherDataMayBeOfAFormerLife() {
+        status = status(naming(6), 3, 3);
+        assertNull(answer(6, 1, 101));
+        Profile other = Profile.of("n2").withData(7);
+        assertEquals(Standing.VOTER, after(Standing.VOTER, other, 10, 11).standing());
+        assertEquals(Standing.LEARNER, after(Standing.VOTER, other, 10, 9).standing());
+        assertEquals(
+                Standing.LEARNER,
+                after(Standing.LEARNER, other.rising(true), 10, 11).standing());
     }
 
     @Test

@@ -20,10 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param sent the calls that were
  * @param config of a node n1
  * @param metrics its counters
+ * @param silenceNanos how long ago those were heard to whom it is connected
  * @param acquaintances whom it has met; it knows the commands 1 and 2
  */
 record PlainPorts(
-        boolean connected, List<Call> sent, MusterConfig config, NodeMetrics metrics, Acquaintances acquaintances)
+        boolean connected,
+        long silenceNanos,
+        List<Call> sent,
+        MusterConfig config,
+        NodeMetrics metrics,
+        Acquaintances acquaintances)
         implements NodePorts {
     PlainPorts(boolean connected) {
         this(connected, "muster.limits.when-full", "wait");
@@ -41,6 +47,7 @@ record PlainPorts(
     private PlainPorts(boolean connected, MusterConfig config) {
         this(
                 connected,
+                0,
                 new ArrayList<>(),
                 config,
                 new NodeMetrics(),
@@ -83,8 +90,8 @@ record PlainPorts(
     }
 
     @Override
-    public boolean speaks(long peer) {
-        return connected;
+    public long silenceNanos(long peer) {
+        return connected ? silenceNanos : Long.MAX_VALUE;
     }
 
     @Override

@@ -26,6 +26,13 @@ class DataLossScenarioTest {
         }
     }
 
+    private static void comeBackEmpty(SimCluster cluster, SimNode leader, SimNode wiped) {
+        wiped.crash(SimDisk.Loss.ALL);
+        wiped.data().wipe();
+        wiped.start();
+        cluster.await("it to have asked", 5_000, () -> !votes(leader, wiped));
+    }
+
     @Test
     @Tag("F12")
     void aWipedNodeIsTakenInAgainAndNothingIsLost() {
@@ -48,10 +55,7 @@ class DataLossScenarioTest {
         SimNode leader = cluster.leader();
         SimNode wiped = cluster.otherThan(leader);
         cluster.run(1_000);
-        wiped.crash(SimDisk.Loss.ALL);
-        wiped.data().wipe();
-        wiped.start();
-        cluster.await("it to have asked", 5_000, () -> !votes(leader, wiped));
+        comeBackEmpty(cluster, leader, wiped);
         cluster.world().network().cut(wiped.index(), leader.index());
         cluster.await(
                 "it to be a learner",
@@ -74,13 +78,13 @@ class DataLossScenarioTest {
         SimNode wiped = cluster.otherThan(leader);
         SimNode next = cluster.otherThan(leader, wiped);
         cluster.run(1_000);
-        wiped.crash(SimDisk.Loss.ALL);
-        wiped.data().wipe();
         cluster.world().network().cut(wiped.index(), next.index());
-        wiped.start();
-        cluster.await("it to have asked", 5_000, () -> !votes(leader, wiped));
+        comeBackEmpty(cluster, leader, wiped);
         cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));
-        cluster.run(500);
+        cluster.await(
+                "the change to end",
+                1_000,
+                () -> !next.status().membership().electorate().joint());
         leader.call(running -> {
             running.administration().transfer("default", next.name(), Duration.ofSeconds(5));
             return true;
