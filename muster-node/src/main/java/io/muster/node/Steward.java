@@ -285,6 +285,7 @@ final class Steward {
         // one that is about to lose its vote may be the only one who holds the log
         return heirs(seen)
                 .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
+                        .thenComparing(peer -> node.speaks(peer.peer()))
                         .thenComparing(peer -> voters.contains(peer.peer()))
                         .thenComparingInt(
                                 peer -> node.acquaintances().introductions().eagerness(peer.peer()))

@@ -152,6 +152,19 @@ class WholeNodeTest {
         assertEquals(write.value(), cluster.valueAt(leader, 0));
     }
 
+    @Test
+    void aLeaderThatStopsDoesNotHandOverToAMachineThatHasJustLostItsPower() {
+        for (int other = 1; other < 5; other++) {
+            SimCluster cluster = SimCluster.start(45, THREE.withNodes(5));
+            SimNode leader = cluster.leader();
+            cluster.converge();
+            cluster.node(1 + (leader.index() + other) % 5).crash(SimDisk.Loss.ALL);
+            cluster.run(300);
+            leader.stop();
+            assertTrue(cluster.world().nodes().stream().anyMatch(SimNode::leads), "follower " + other);
+        }
+    }
+
     /** A load balancer that asks in that moment would have nobody left. */
     @Test
     @Tag("M18")
