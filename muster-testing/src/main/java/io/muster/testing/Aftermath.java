@@ -2,7 +2,6 @@ package io.muster.testing;
 
 import io.muster.raft.InvariantViolation;
 import io.muster.spi.RunningNode;
-import io.muster.testing.checker.CallsAnswered;
 import io.muster.testing.checker.CallsEnd;
 import io.muster.testing.checker.ClientOracle;
 import io.muster.testing.checker.DigestEqual;
@@ -69,8 +68,8 @@ final class Aftermath {
         this.groups = IntStream.range(0, world.groups().size())
                 .mapToObj(group -> core.stream().map(node -> node.view(group)).toList())
                 .toList();
-        // the node is a caller as well: it opens sessions, and keeps the catalogue
-        long calls = CALLS_MAX * (load.clients() + 1);
+        // each group has its probe, and the node is a caller as well: it opens sessions, and keeps the catalogue
+        long calls = CALLS_MAX * (load.clients() + groups.size() + 1);
         this.retained = new NothingRetained(calls, calls * CALL_BYTES);
         this.healed = now();
         this.progress = new SteadyProgress(healed, achieved());
@@ -85,12 +84,12 @@ final class Aftermath {
         await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), CALM));
         load.steady();
         FewLeaders leaders = new FewLeaders(elected(), groups.size());
-        Goal fresh = new CallsAnswered(this::acknowledged, load.reads() ? this::reads : this::now);
+        List<Goal> fresh = load.probe();
         runUntil(Math.max(healed + CALM, now() + CALM / 2));
         await(new JointLeft(groups), PATIENCE);
         Goal votes = new LossMadeGood(groups);
         boolean all = comes(votes, PATIENCE);
-        await(fresh, PATIENCE);
+        fresh.forEach(goal -> await(goal, PATIENCE));
         load.stop();
         await(new CallsEnd(load::idle), PATIENCE);
         if (!all) {

@@ -9,7 +9,9 @@ import io.muster.Outcome;
 import io.muster.WriteOptions;
 import io.muster.node.LaterReads;
 import io.muster.read.ClientSession;
+import io.muster.testing.checker.CallsAnswered;
 import io.muster.testing.checker.ClientOracle;
+import io.muster.testing.checker.Goal;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.sim.SimCrash;
 import io.muster.testing.sim.SimNode;
@@ -37,7 +39,12 @@ final class SimClient {
     private final SplittableRandom random;
     private final long attemptMicros;
     private final boolean drawsIds;
+    /** Whether it only writes until that has worked, then reads linearizably until that has worked. */
+    private final boolean probes;
+
     private int home;
+    private long writes;
+    private long reads;
     private final ClientSession session = ClientSession.begin();
     private @Nullable Call open;
 
@@ -82,7 +89,8 @@ final class SimClient {
     /** What a read saw. */
     private record Seen(long value, long position) {}
 
-    SimClient(Workload load, SimWorld world, int number, int group) {
+    SimClient(Workload load, SimWorld world, int number, int group, boolean probes) {
+        this.probes = probes;
         this.load = load;
         this.world = world;
         this.number = number;
@@ -100,8 +108,13 @@ final class SimClient {
         return open != null;
     }
 
+    /** Reached when it has had a write and a read answered from now on. */
+    Goal served() {
+        return new CallsAnswered(() -> writes, () -> reads);
+    }
+
     private void next() {
-        if (!load.active() || open != null) {
+        if (!load.active() || open != null || (probes && reads > 0)) {
             return;
         }
         long idle = load.idle(world.scheduler().now());
@@ -111,8 +124,8 @@ final class SimClient {
         }
         int key = random.nextInt(load.mix().keys());
         long deadline = world.scheduler().now() + DEADLINE;
-        if (random.nextInt(100) < load.mix().readPercent()) {
-            ReadLevel level = load.mix().drawLevel(random);
+        if (probes ? writes > 0 : random.nextInt(100) < load.mix().readPercent()) {
+            ReadLevel level = probes ? ReadLevel.NONE : load.mix().drawLevel(random);
             Recorder.Call recorded = level.linearizable()
                     ? load.recorder().call(number, "get", Integer.toString(recordedKey(key)))
                     : null;
@@ -246,6 +259,7 @@ final class SimClient {
             Requests.told(call.recorded, before);
             oracle.acknowledged(call.serial, result.index(), before);
             load.acknowledged(group, world.scheduler().now());
+            writes++;
             finished(call, "client: writes acknowledged");
             return;
         }
@@ -300,6 +314,7 @@ final class SimClient {
         } else {
             Requests.told(call.recorded, seen.value());
             judge(call, seen);
+            reads++;
             finished(call, "client: reads answered");
         }
     }

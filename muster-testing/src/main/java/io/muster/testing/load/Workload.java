@@ -1,6 +1,7 @@
 package io.muster.testing.load;
 
 import io.muster.testing.checker.ClientOracle;
+import io.muster.testing.checker.Goal;
 import io.muster.testing.linear.History;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.sim.SimWorld;
@@ -16,6 +17,7 @@ public final class Workload {
     /** For how long they call between two pauses. */
     private static final long SPELL = 1_500_000;
 
+    private final SimWorld world;
     private final List<ClientOracle> oracles;
     private final Recorder recorder;
     private final List<SimClient> clients = new ArrayList<>();
@@ -86,12 +88,13 @@ public final class Workload {
      * @param mix what the callers do
      */
     public Workload(SimWorld world, List<ClientOracle> oracles, Mix mix) {
+        this.world = world;
         this.oracles = oracles;
         this.recorder = new Recorder(world.scheduler()::now);
         this.mix = mix;
         oracles.forEach(oracle -> levels.add(new TreeMap<>()));
         for (int i = 0; i < mix.clients; i++) {
-            clients.add(new SimClient(this, world, i + 1, i % oracles.size()));
+            clients.add(new SimClient(this, world, i + 1, i % oracles.size(), false));
         }
     }
 
@@ -130,12 +133,18 @@ public final class Workload {
     }
 
     /**
-     * Whether the callers read.
+     * Adds a caller to each group who makes one write and then one linearizable read, whatever the others do.
      *
-     * @return true if reads are to be expected
+     * @return for each group, reached when both were answered
      */
-    public boolean reads() {
-        return mix.readPercent > 10;
+    public List<Goal> probe() {
+        List<Goal> goals = new ArrayList<>();
+        for (int group = 0; group < oracles.size(); group++) {
+            SimClient probe = new SimClient(this, world, clients.size() + 1, group, true);
+            clients.add(probe);
+            goals.add(probe.served());
+        }
+        return goals;
     }
 
     /**
@@ -153,7 +162,7 @@ public final class Workload {
      * @return at least one
      */
     public int clients() {
-        return clients.size();
+        return mix.clients;
     }
 
     /** A write of a group was acknowledged. */
