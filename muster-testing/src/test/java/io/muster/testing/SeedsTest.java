@@ -74,6 +74,7 @@ class SeedsTest {
             new Demand("partitions: bridge, one way", 50),
             new Demand("partitions: single link", 200),
             new Demand("partitions: single link, one way", 50),
+            new Demand("nodes that nobody healed", 500),
             new Demand("leaders elected", 2_000),
             new Demand("suffixes cut", 50),
             new Demand("fetches", 1_000),

@@ -17,6 +17,10 @@ final class FailpointCrash implements Nemesis {
             Failpoint.FORCE_IDENTITY,
             Failpoint.RENAME_IDENTITY,
             Failpoint.READ_IDENTITY,
+            Failpoint.CREATE_DIARY,
+            Failpoint.WRITE_DIARY,
+            Failpoint.FORCE_DIARY,
+            Failpoint.RENAME_DIARY,
             Failpoint.CREATE_SEGMENT,
             Failpoint.FORCE_LOG_DIRECTORY,
             Failpoint.FORCE_DATA_DIRECTORY);

@@ -20,6 +20,16 @@ public enum Failpoint {
     RENAME_IDENTITY,
     /** The identity file is read. */
     READ_IDENTITY,
+    /** The diary is made under its temporary name. */
+    CREATE_DIARY,
+    /** A page of the diary is written. */
+    WRITE_DIARY,
+    /** The diary is forced. */
+    FORCE_DIARY,
+    /** The diary gets its name. */
+    RENAME_DIARY,
+    /** The diary is read. */
+    READ_DIARY,
     /** A segment is made under its temporary name. */
     CREATE_SEGMENT,
     /** The header of a new segment is written. */
@@ -185,8 +195,13 @@ public enum Failpoint {
         };
     }
 
-    private static boolean identity(String file) {
+    /** Whether it is the identity file or the diary. */
+    private static boolean ofNode(String file) {
         return file.startsWith("node.");
+    }
+
+    private static Failpoint either(String file, Failpoint identity, Failpoint diary) {
+        return file.startsWith("node.diary") ? diary : identity;
     }
 
     private static boolean snapshot(String file) {
@@ -203,14 +218,20 @@ public enum Failpoint {
     }
 
     static Failpoint creating(String file) {
-        return identity(file) ? CREATE_IDENTITY : snapshot(file) ? CREATE_SNAPSHOT : CREATE_SEGMENT;
+        if (ofNode(file)) {
+            return either(file, CREATE_IDENTITY, CREATE_DIARY);
+        }
+        return snapshot(file) ? CREATE_SNAPSHOT : CREATE_SEGMENT;
     }
 
     static Failpoint renaming(String from, String to) {
         if (snapshot(to)) {
             return install(from) ? RENAME_INSTALL : RENAME_SNAPSHOT;
         }
-        return identity(to) ? RENAME_IDENTITY : unfinished(to) ? RECYCLE_SEGMENT : RENAME_SEGMENT;
+        if (ofNode(to)) {
+            return either(to, RENAME_IDENTITY, RENAME_DIARY);
+        }
+        return unfinished(to) ? RECYCLE_SEGMENT : RENAME_SEGMENT;
     }
 
     static Failpoint deleting(String file) {
@@ -218,14 +239,20 @@ public enum Failpoint {
     }
 
     static Failpoint reading(String file) {
-        return identity(file) ? READ_IDENTITY : snapshot(file) ? READ_SNAPSHOT : READ_SEGMENT;
+        if (ofNode(file)) {
+            return either(file, READ_IDENTITY, READ_DIARY);
+        }
+        return snapshot(file) ? READ_SNAPSHOT : READ_SEGMENT;
     }
 
     static Failpoint writing(String file) {
         if (snapshot(file)) {
             return install(file) ? WRITE_INSTALL : WRITE_SNAPSHOT;
         }
-        return identity(file) ? WRITE_IDENTITY : unfinished(file) ? WRITE_HEADER : WRITE_BATCH;
+        if (ofNode(file)) {
+            return either(file, WRITE_IDENTITY, WRITE_DIARY);
+        }
+        return unfinished(file) ? WRITE_HEADER : WRITE_BATCH;
     }
 
     /** Whether this is written behind the batches of a segment, and not as one of them. */
@@ -235,14 +262,17 @@ public enum Failpoint {
 
     /** Where a file is written that was there before it was opened. */
     static Failpoint overwriting(String file) {
-        return !identity(file) && !snapshot(file) && unfinished(file) ? CLEAR_SEGMENT : writing(file);
+        return !ofNode(file) && !snapshot(file) && unfinished(file) ? CLEAR_SEGMENT : writing(file);
     }
 
     static Failpoint forcing(String file) {
         if (snapshot(file)) {
             return install(file) ? FORCE_INSTALL : FORCE_SNAPSHOT;
         }
-        return identity(file) ? FORCE_IDENTITY : unfinished(file) ? FORCE_SEGMENT : FORCE_BATCH;
+        if (ofNode(file)) {
+            return either(file, FORCE_IDENTITY, FORCE_DIARY);
+        }
+        return unfinished(file) ? FORCE_SEGMENT : FORCE_BATCH;
     }
 
     static Failpoint forcingDirectory(String directory) {
