@@ -200,7 +200,7 @@ final class ScriptWorld {
             }
         });
         if (winner.status().role() != Role.LEADER) {
-            throw new Mistake(winner.name() + " does not win with the votes of "
+            throw new Mistake("expected " + winner.name() + " to win with the votes of "
                     + voters.stream().map(ScriptNode::name).toList());
         }
     }

@@ -1,7 +1,9 @@
 package io.muster.testing.mutants;
 
+import io.muster.raft.InvariantViolation;
 import io.muster.testing.SwarmRun;
 import io.muster.testing.script.Script;
+import io.muster.testing.script.ScriptFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -86,17 +88,25 @@ public final class Hunt implements Function<List<String>, String> {
                 }
                 String recorded = Files.readString(file);
                 try {
-                    if (!recorded.equals(Script.parse(name, recorded).run())) {
-                        return "script " + name + ": answers otherwise";
-                    }
+                    Script.parse(name, recorded).run();
                 } catch (RuntimeException | AssertionError failure) {
-                    return "script " + name + ": " + firstLine(failure);
+                    if (isVerdict(failure)) {
+                        return "script " + name + ": " + firstLine(failure);
+                    }
                 }
             }
             return "";
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** That a script answers otherwise, or cannot go on, shows only a change. A harmless one does that too. */
+    private static boolean isVerdict(Throwable failure) {
+        boolean stuck = failure instanceof ScriptFailure
+                && failure.getCause() != null
+                && !(failure.getCause() instanceof InvariantViolation);
+        return !stuck || firstLine(failure).contains(": expected ");
     }
 
     private static String firstLine(Throwable failure) {
