@@ -7,14 +7,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The swarm for as many simulated hours as are asked for, seed after seed, on several threads. Prints a line a minute,
- * and keeps a table of what has happened in a file, so that a run that is cut off has its table. The first failure is
+ * and keeps a table of what has happened in a file, so that a run that is cut off has its table. Each failure is
  * made small in the end. As a program:
  * {@code java -cp ... io.muster.testing.LongRun SIMULATED_HOURS [FROM_SEED] [TABLE] [THREADS]}.
  */
@@ -75,18 +74,17 @@ public final class LongRun {
             }
         }
         write(table);
-        minimiseFirst();
+        minimise();
     }
 
     /** The table is written before, since this takes its time. */
-    private void minimiseFirst() {
-        if (failures.isEmpty() || Minimiser.Budget.DEFAULT.time().isZero()) {
-            return;
-        }
-        Map.Entry<Long, Throwable> first = failures.firstEntry();
-        if (first.getValue() instanceof SimFailure whole) {
-            System.out.println(Minimiser.smallest(first.getKey(), whole).getMessage());
-        }
+    private void minimise() {
+        failures.forEach((seed, failure) -> {
+            if (failure instanceof SimFailure whole
+                    && !Minimiser.Budget.DEFAULT.time().isZero()) {
+                System.out.println(Minimiser.smallest(seed, whole).getMessage());
+            }
+        });
     }
 
     private static boolean ended(Thread worker) {

@@ -22,7 +22,7 @@ public final class Seeds {
     private Seeds() {}
 
     /**
-     * Runs a range of seeds. Ends early when a few have failed, and makes the first of these small. With
+     * Runs a range of seeds. Ends early when a few have failed, and makes these small. With
      * {@code -Dmuster.sim.faults} and its like, which belong to one seed, runs that part of it.
      *
      * @param from first seed
@@ -75,7 +75,8 @@ public final class Seeds {
             } catch (AssertionError failure) {
                 add(seed, failure);
             } catch (RuntimeException | Error broken) {
-                add(seed, new AssertionError("seed " + seed + " broke the simulator: " + broken, broken));
+                String repeat = "\nrepeat with: " + Replay.asked(seed).command();
+                add(seed, new AssertionError("seed " + seed + " broke the simulator: " + broken + repeat, broken));
             }
             seed = next.getAndIncrement();
         }

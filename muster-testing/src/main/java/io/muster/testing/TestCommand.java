@@ -2,6 +2,8 @@ package io.muster.testing;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** How to run one test again. */
 public final class TestCommand {
@@ -31,7 +33,15 @@ public final class TestCommand {
                         .orElse(""));
         // what needs the packaged application
         boolean packaged = test.matches(".*IT#.*");
-        return packaged ? VERIFY + test.replace("-Dtest=", "-Dit.test=") : RUN + test;
+        return packaged ? VERIFY + test.replace("-Dtest=", "-Dit.test=") + switches() : RUN + test;
+    }
+
+    /** Without them a long run of processes would be skipped, and the build green. */
+    private static String switches() {
+        return Stream.of("muster.blackbox.seconds", "muster.writes")
+                .filter(name -> System.getProperty(name) != null)
+                .map(name -> " -D" + name + "=" + System.getProperty(name))
+                .collect(Collectors.joining());
     }
 
     private static boolean isTest(String type) {

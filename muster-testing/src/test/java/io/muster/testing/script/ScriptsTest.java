@@ -1,6 +1,8 @@
 package io.muster.testing.script;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.TestFactory;
 class ScriptsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");
 
+    private static final String COMMAND = "mvn -q -pl muster-testing -am test -Dtest=ScriptsTest"
+            + " -Dsurefire.failIfNoSpecifiedTests=false -Dmuster.script=";
+
     private static List<Path> files() {
         try (Stream<Path> files = Files.walk(SCRIPTS)) {
             return files.filter(file -> file.toString().endsWith(".script"))
@@ -32,18 +37,25 @@ class ScriptsTest {
 
     @TestFactory
     Stream<DynamicTest> answersAsRecorded() {
-        return files().stream()
+        String only = System.getProperty("muster.script");
+        List<Path> chosen = files().stream()
+                .filter(file -> only == null || file.endsWith(only))
+                .toList();
+        assertFalse(chosen.isEmpty(), "muster.script=" + only + ": no such file below " + SCRIPTS);
+        return chosen.stream()
                 .map(file ->
                         DynamicTest.dynamicTest(String.valueOf(file.getFileName()), file.toUri(), () -> check(file)));
     }
 
     private static void check(Path file) throws IOException {
         String recorded = Files.readString(file);
-        String now = Script.parse(SCRIPTS.relativize(file).toString(), recorded).run();
+        String repeat = "\nrepeat with: " + COMMAND + file.getFileName() + "\n";
+        String now = assertDoesNotThrow(Script.parse(SCRIPTS.relativize(file).toString(), recorded)::run, repeat);
         if (Boolean.getBoolean("muster.scripts.update")) {
             Files.writeString(file, now);
         } else {
-            assertEquals(recorded, now, file + " answers otherwise; -Dmuster.scripts.update=true records it anew");
+            assertEquals(
+                    recorded, now, file + " answers otherwise; -Dmuster.scripts.update=true records it anew" + repeat);
         }
     }
 
