@@ -243,6 +243,10 @@ public final class ProcessCluster implements AutoCloseable {
             if (applied == 1 && digests != 1) {
                 throw new AssertionError("replicas differ at the same index: " + all);
             }
+            if (all.stream()
+                    .anyMatch(status -> status.ok() && status.field("digest").isEmpty())) {
+                throw new AssertionError("a status without the field 'digest' says nothing of the state: " + all);
+            }
             return applied == 1 && all.stream().allMatch(Answer::ok);
         });
     }
