@@ -1,0 +1,169 @@
+package io.muster.testing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.load.Caller;
+import io.muster.testing.sim.Failpoint;
+import io.muster.testing.sim.SimData;
+import io.muster.testing.sim.SimDisk;
+import io.muster.testing.sim.SimNode;
+import io.muster.testing.sim.SimOptions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Bugs of other systems that need whole nodes, which a script does not have. */
+class BugsOfOthersScenarioTest {
+    private final SimCluster cluster = SimCluster.start(7, SimOptions.THREE_NODES.withSnapshots(10));
+    private final Caller caller = cluster.caller();
+    private final SimNode leader = cluster.leader();
+    private final SimNode follower = cluster.otherThan(leader);
+    private final SimNode third = cluster.otherThan(leader, follower);
+
+    private long write(SimNode node) {
+        Caller.Write write = caller.write(node, 0);
+        cluster.await("a write", 5_000, write::acknowledged);
+        return write.value();
+    }
+
+    private long read(SimNode node) {
+        Caller.Read read = caller.read(node, 0);
+        cluster.await("a read", 10_000, read::answered);
+        return read.value();
+    }
+
+    private void start(SimNode node) {
+        node.start();
+        cluster.await(node.name() + " to run", 1_000, node::running);
+    }
+
+    @Test
+    @Tag("B6")
+    void b6ANodeThatHasLostWhatItAcknowledgedElectsNobodyWhoLacksIt() {
+        write(leader);
+        follower.crash(SimDisk.Loss.NONE);
+        SimData.Backup shorter = follower.data().backup();
+        start(follower);
+        cluster.run(1_000);
+        third.crash(SimDisk.Loss.NONE);
+        long value = write(leader);
+        cluster.powerLoss(List.of(leader, follower));
+        follower.data().restore(shorter);
+        start(follower);
+        start(third);
+        cluster.run(10_000);
+        assertFalse(follower.leads() || third.leads());
+        start(leader);
+        cluster.awaitLeading(leader);
+        assertEquals(value, read(leader));
+    }
+
+    @Test
+    @Tag("B7")
+    void b7CallersOfAnOldLeaderSeeNothingStale() {
+        write(leader);
+        cluster.isolate(leader);
+        leader.pause(60_000_000);
+        SimNode next = cluster.leaderOtherThan(leader, 5_000);
+        long value = write(next);
+        next.crash(SimDisk.Loss.ALL);
+        leader.resume();
+        assertTrue(leader.leads(), "it has not noticed yet");
+        Caller.Read read = caller.read(leader, 0);
+        cluster.run(3_000);
+        assertFalse(read.answered());
+        cluster.world().network().heal();
+        cluster.leader();
+        assertEquals(value, read(leader));
+        cluster.converge();
+    }
+
+    @Test
+    @Tag("B17")
+    void b17ASuccessorIsElectedThoughAllStillHearTheLeader() {
+        write(leader);
+        long term = cluster.term();
+        leader.call(running -> {
+            running.administration().transfer("default", follower.name(), Duration.ofMillis(200));
+            return true;
+        });
+        assertTrue(follower.leads());
+        assertEquals(term + 1, cluster.term());
+    }
+
+    @Test
+    @Tag("B31")
+    void b31AFollowerReadsOnlyWhenItHasApplied() {
+        follower.slowness().apply(2_000_000);
+        long value = write(leader);
+        assertEquals(0, cluster.valueAt(follower, 0), "it is behind");
+        assertEquals(value, read(follower));
+    }
+
+    @Test
+    @Tag("B48")
+    void b48AForwardedWriteIsAppendedOnce() {
+        write(follower); // opens its session
+        cluster.run(3_000);
+        long last = leader.status().last();
+        write(follower);
+        cluster.run(3_000);
+        assertEquals(last + 1, leader.status().last());
+    }
+
+    @Test
+    @Tag("B67")
+    @Tag("B68")
+    void b67AndB68AnyPartOfAnUnforcedBatchMayBeLost() {
+        for (int round = 0; round < 10; round++) {
+            losePowerAt(Failpoint.FORCE_BATCH);
+        }
+        assertTrue(cluster.world().counts().of("disk: writes torn") > 0);
+    }
+
+    @Test
+    @Tag("B64")
+    @Tag("B69")
+    void b64AndB69NothingIsAppliedTwiceOrSkippedWhereverACompactionEnds() {
+        List.of(
+                        Failpoint.FORCE_SNAPSHOT,
+                        Failpoint.FORCE_SNAPSHOT_DIRECTORY,
+                        Failpoint.DELETE_SNAPSHOT,
+                        Failpoint.COMPACT_LOG)
+                .forEach(this::losePowerAt);
+    }
+
+    /** The follower must start again and come to the state of the others. */
+    private void losePowerAt(Failpoint place) {
+        follower.crashAt(place, 0, SimDisk.Loss.RANDOM);
+        for (int i = 0; i < 100 && follower.running(); i++) {
+            // a batch of several sectors
+            for (int key = 0; key < 20; key++) {
+                caller.write(leader, key);
+            }
+            cluster.run(100);
+        }
+        assertFalse(follower.running(), place.label());
+        start(follower);
+        cluster.converge();
+    }
+
+    @Test
+    @Tag("B78")
+    void b78ALeaderStepsDownWhileItsLogThreadHangs() {
+        write(leader);
+        leader.stallDisk(Long.MAX_VALUE / 2);
+        caller.write(leader, 1);
+        cluster.isolate(leader);
+        cluster.await("it to step down", 3_000, () -> !leader.leads());
+        assertTrue(leader.running());
+        long value = write(cluster.leaderOtherThan(leader, 5_000));
+        leader.stallDisk(0);
+        cluster.world().network().heal();
+        cluster.converge();
+        assertEquals(value, read(leader));
+    }
+}
