@@ -98,9 +98,10 @@ public interface LogDevice {
     void forceDirectory(String directory);
 
     /**
-     * Whether a file exists.
+     * Whether a file exists. A device that keeps files over a power loss answers for directories as well: one that is
+     * empty may have yet to be forced.
      *
-     * @param name name of the file
+     * @param name name of the file or directory
      * @return true if it does
      */
     boolean exists(String name);

@@ -393,25 +393,23 @@ class DiskScenarioTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
+    @ValueSource(ints = {0, 1, 2})
     @Tag("F3")
     @Tag("F10")
     void anIdentityWhoseNameWasNotForcedIsDurableBeforeThereIsALog(int passes) {
         SimCluster cluster = SimCluster.start(76, THREE);
         SimNode node = cluster.node(3);
-        for (String file : List.of("node.diary", "node.id")) {
-            node.disk().faults().failNextDirectoryForce();
-            node.start();
-            cluster.run(50);
-            assertFalse(node.running());
-            assertTrue(node.trouble().contains(file + " at offset 0"), node.trouble());
-        }
+        // the first force is for the diary
+        node.crashAt(Failpoint.FORCE_DATA_DIRECTORY, 1, SimDisk.Loss.NONE);
+        node.start();
+        cluster.run(50);
+        assertTrue(node.disk().exists("node.id") && !node.disk().exists("log"));
         // its name is there, but only in the cache
         node.crashAt(Failpoint.FORCE_DATA_DIRECTORY, passes, SimDisk.Loss.ALL);
         node.start();
         cluster.run(50);
         assertFalse(node.running());
-        assertEquals(1, cluster.world().counts().of(Failpoint.FORCE_DATA_DIRECTORY.crashes()));
+        assertEquals(2, cluster.world().counts().of(Failpoint.FORCE_DATA_DIRECTORY.crashes()));
         node.start();
         cluster.run(2_000);
         assertTrue(node.running(), node.trouble());

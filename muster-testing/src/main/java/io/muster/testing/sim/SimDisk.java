@@ -342,7 +342,11 @@ public final class SimDisk implements LogDevice {
 
     @Override
     public boolean exists(String name) {
-        return names.containsKey(name);
+        return names.containsKey(name) || holds(names, name) || holds(durableNames, name);
+    }
+
+    private static boolean holds(Map<String, SimFile> files, String directory) {
+        return files.keySet().stream().anyMatch(file -> directoryOf(file).equals(directory));
     }
 
     /** An open file. */
