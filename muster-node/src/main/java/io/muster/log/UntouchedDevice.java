@@ -20,7 +20,12 @@ public final class UntouchedDevice implements LogDevice {
         this(FileDevice.reading(directory));
     }
 
-    UntouchedDevice(LogDevice files) {
+    /**
+     * Looks at the files of any device.
+     *
+     * @param files never written through this one
+     */
+    public UntouchedDevice(LogDevice files) {
         this.files = files;
     }
 

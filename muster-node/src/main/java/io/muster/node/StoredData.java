@@ -66,7 +66,7 @@ final class StoredData implements DataDirectory {
     @Override
     public void dump(Consumer<? super Entry> each) {
         locked(() -> DirectoryLock.takeToRead(directory), () -> {
-            LogDevice device = storage.files(new UntouchedDevice(directory));
+            LogDevice device = untouched();
             try (LogStore brought = brought(device)) {
                 if (brought == null) {
                     LogCheck.dump(device, record -> each.accept(shown(record)));
@@ -132,7 +132,7 @@ final class StoredData implements DataDirectory {
             // making one would hide a typing error and call it healthy
             throw new DeploymentRejectedException(List.of("MUSTER-1508 there is no directory " + directory));
         }
-        LogDevice device = storage.files(new UntouchedDevice(directory));
+        LogDevice device = untouched();
         if (Stream.of(IdentityFile.NAME, DiaryFile.NAME, LOG, SNAPSHOTS).noneMatch(device::exists)) {
             throw NodeStorage.rejected(
                     directory + " holds no data of a node: give the directory that muster.data.dir names");
@@ -197,8 +197,13 @@ final class StoredData implements DataDirectory {
                 .orElseGet(() -> SnapshotStore.open(device, cluster, SnapshotStore.CHUNK_BYTES_MAX));
     }
 
+    /** Guarded twice: a storage may keep files on a device of its own, which writes. */
+    private LogDevice untouched() {
+        return new UntouchedDevice(storage.files(new UntouchedDevice(directory)));
+    }
+
     private List<Finding> look() {
-        LogDevice device = storage.files(new UntouchedDevice(directory));
+        LogDevice device = untouched();
         LogCheck log = new LogCheck(device);
         List<Finding> findings = new ArrayList<>();
         log.run().forEach(found -> findings.add(shown(found)));
@@ -276,6 +281,7 @@ final class StoredData implements DataDirectory {
             if (aside.isPresent()) {
                 Files.createDirectory(aside.get().resolve(SNAPSHOTS));
                 move(spare, aside.get(), device);
+                device.forceDirectory(SNAPSHOTS);
             }
             // after an earlier repair the node still waits for its data
             boolean astray = DiaryFile.peek(device).map(Diary::astray).orElse(false);
@@ -313,7 +319,7 @@ final class StoredData implements DataDirectory {
         Optional<LogIdentity> identity = IdentityFile.peek(device);
         if (identity.isPresent()) {
             Files.copy(directory.resolve(IdentityFile.NAME), aside.resolve(IdentityFile.NAME));
-            try (LogDevice.File copy = device.open(aside.getFileName() + "/" + IdentityFile.NAME)) {
+            try (LogDevice.File copy = new FileDevice(aside).open(IdentityFile.NAME)) {
                 copy.force();
             }
             move(List.of(LOG, SNAPSHOTS), aside, device);
@@ -348,7 +354,11 @@ final class StoredData implements DataDirectory {
                 Files.move(file, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         }
-        device.forceDirectory(String.valueOf(aside.getFileName()));
+        LogDevice kept = new FileDevice(aside);
+        if (kept.exists(SNAPSHOTS)) {
+            kept.forceDirectory(SNAPSHOTS);
+        }
+        kept.forceDirectory("");
         device.forceDirectory("");
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.DataDirectory;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.log.FileDevice;
@@ -47,6 +48,13 @@ class LogChoiceTest {
             assertTrue(Files.isDirectory(where));
             asked.add(owner);
             return Optional.of(log);
+        }
+    }
+
+    private record FilesAt(Path path) implements Storage {
+        @Override
+        public LogDevice files(LogDevice standard) {
+            return new FileDevice(path);
         }
     }
 
@@ -162,15 +170,19 @@ class LogChoiceTest {
     @Test
     void theFilesMayBeElsewhere() {
         Path elsewhere = directory.resolve("elsewhere");
-        open(new Storage() {
-                    @Override
-                    public LogDevice files(LogDevice standard) {
-                        return new FileDevice(elsewhere);
-                    }
-                })
-                .close();
+        open(new FilesAt(elsewhere)).close();
         assertTrue(Files.exists(elsewhere.resolve("node.id")) && Files.exists(elsewhere.resolve("log")));
         assertFalse(Files.exists(directory.resolve("n1/node.id")));
+    }
+
+    @Test
+    void aCheckDeletesNothingOnADeviceThatIsBrought() {
+        FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
+        open(storage).close();
+        LogDevice files = new FileDevice(storage.path());
+        files.create("snap/begun.tmp", 1).close();
+        DataDirectory.at(directory.resolve("n1"), storage).verify();
+        assertTrue(files.exists("snap/begun.tmp"));
     }
 
     @Test
