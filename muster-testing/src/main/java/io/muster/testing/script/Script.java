@@ -53,7 +53,7 @@ public final class Script {
             out.add(line);
             answered = !line.isBlank() && !line.startsWith("#");
             if (answered) {
-                command(i, line, runner);
+                command(i, line, runner, world);
                 world.takeAnswer().forEach(answer -> out.add(INDENT + answer));
             }
         }
@@ -64,10 +64,13 @@ public final class Script {
         return String.join("\n", out) + "\n";
     }
 
-    private void command(int index, String line, Verb.Runner runner) {
+    private void command(int index, String line, Verb.Runner runner, ScriptWorld world) {
         try {
             runner.run(new Words(line));
         } catch (Mistake mistake) {
+            if (!world.unexpectedHalts().isEmpty()) {
+                throw failure(index, mistake.getMessage() + "; halted before: " + world.unexpectedHalts(), null);
+            }
             throw failure(index, String.valueOf(mistake.getMessage()), mistake);
         } catch (InvariantViolation violation) {
             throw failure(index, line + ": " + violation.getMessage(), violation);
