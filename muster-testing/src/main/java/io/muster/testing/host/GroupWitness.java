@@ -109,6 +109,27 @@ final class GroupWitness {
         }
     }
 
+    /**
+     * A replica has loaded the state as it was after an entry.
+     *
+     * @throws InvariantViolation if it is not the state that was computed there
+     */
+    void loaded(long index, String life, SortedMap<String, Long> digests) {
+        Step first = steps.get(index);
+        if (first == null) {
+            return;
+        }
+        first.digests.forEach((bean, digest) -> {
+            if (!digest.equals(digests.get(bean))) {
+                throw violation(
+                        "S20",
+                        "the state of bean " + bean + " that " + life + " has loaded from a snapshot is not that on "
+                                + first.life + " at entry " + index + " of group " + name
+                                + ". Loading must bring back all that was saved");
+            }
+        });
+    }
+
     private void compare(long index, Step first, Step step) {
         String where = "the replicas of group " + name + " differ at entry " + index + ", " + step.call + ": ";
         if (!Arrays.equals(first.command, step.command)) {

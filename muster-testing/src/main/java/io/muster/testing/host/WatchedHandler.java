@@ -131,6 +131,11 @@ final class WatchedHandler implements CommandHandler {
     public void load(InputStream in) throws IOException {
         position = new DataInputStream(in).readLong();
         replica.load(in);
+        try {
+            witness.loaded(position, life, replica.digests());
+        } catch (InvariantViolation found) {
+            scheduler.fail(found);
+        }
     }
 
     @Override
