@@ -105,10 +105,9 @@ public final class ConfigFuzz {
         List<String> odd =
                 List.of("", "0", "-1", "1e9", "300ms", "PT0.3S", "8MiB", "5%", "999999999999999d", "\u0130", "memory");
         for (ConfigKeys.Key key : ConfigKeys.all()) {
-            StringBuilder text = new StringBuilder();
-            odd.forEach(
-                    value -> text.append(key.name()).append('=').append(value).append('\n'));
-            put(seeds, key.name(), text.toString());
+            for (int i = 0; i < odd.size(); i++) {
+                put(seeds, key.name() + "-" + i, key.name() + "=" + odd.get(i));
+            }
             put(seeds, key.name() + "-set", key.name() + "=" + key.unset().under(Preset.TESTING));
         }
         return seeds;

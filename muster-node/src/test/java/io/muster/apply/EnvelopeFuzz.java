@@ -66,6 +66,7 @@ public final class EnvelopeFuzz {
     private static void apply(Bytes input) {
         ReplicatedState one = new ReplicatedState("default", new Echo(), LIMITS);
         ReplicatedState two = new ReplicatedState("default", new Echo(), LIMITS);
+        int largest = 0;
         while (input.hasMore()) {
             EntryKind kind = KINDS.get(input.u8() % KINDS.size());
             byte[] envelope = input.take(input.u16());
@@ -79,7 +80,8 @@ public final class EnvelopeFuzz {
                 assertEquals(first.kind(), second.kind());
                 assertArrayEquals(first.result(), second.result());
                 assertEquals(one.digest(), two.digest(), "at index " + entry.index());
-                demandBounded(one);
+                largest = Math.max(largest, envelope.length);
+                demandBounded(one, largest);
             }
         }
     }
@@ -101,9 +103,11 @@ public final class EnvelopeFuzz {
         assertEquals(Payload.wrap(envelope), Envelope.stamped(again, command.millis()), "the only bytes that say this");
     }
 
-    private static void demandBounded(ReplicatedState state) {
+    private static void demandBounded(ReplicatedState state, int largest) {
+        // sessions and keys keep their newest result however large it is, and a key takes two bytes a character
+        long most = LIMITS.resultBytes() + LIMITS.keyBytes() + 3L * largest;
         assertTrue(state.openSessions() <= LIMITS.sessions(), () -> state.openSessions() + " sessions");
-        assertTrue(state.keptBytes() >= 0, () -> state.keptBytes() + " bytes kept");
+        assertTrue(state.keptBytes() >= 0 && state.keptBytes() <= most, () -> state.keptBytes() + " bytes kept");
     }
 
     /**
@@ -134,6 +138,10 @@ public final class EnvelopeFuzz {
             busy.writeBytes(entry(EntryKind.COMMAND, command(i, new Envelope.Key("k" + i % 4, 900, 3)), i * 300L));
         }
         seeds.put("busy-session", busy.toByteArray());
+        for (int i = 12; i < 60; i++) {
+            busy.writeBytes(entry(EntryKind.COMMAND, command(i, new Envelope.Key("k" + i, 90_000, 3)), 4000));
+        }
+        seeds.put("many-keys", busy.toByteArray());
         seeds.put("others", joined(entry(EntryKind.NOOP, new byte[8], 0), entry(EntryKind.CONFIG, new byte[8], 0)));
         return seeds;
     }

@@ -56,7 +56,7 @@ public final class SnapshotFuzz {
 
     private static void read(byte[] file) {
         ImageDevice disk = new ImageDevice();
-        disk.files.put(NAME + ".snap", file);
+        disk.files.put(NAME + ".snap", file.clone());
         try {
             SnapshotStore store = Snapshots.open(disk);
             if (store.damage(1).isPresent()) {
@@ -105,7 +105,7 @@ public final class SnapshotFuzz {
         CRC32C crc = new CRC32C();
         crc.update(WHOLE);
         SnapshotContent expected = new SnapshotContent(WHOLE.length, (int) crc.getValue());
-        disk.files.put(String.format("%s-%016x-%08x.part", NAME, expected.bytes(), expected.checksum()), file);
+        disk.files.put(String.format("%s-%016x-%08x.part", NAME, expected.bytes(), expected.checksum()), file.clone());
         SnapshotStore store = Snapshots.open(disk);
         try (SnapshotWriter writer = store.resume(1, MARK).orElseGet(() -> store.receive(1, MARK, expected))) {
             while (writer.length() < WHOLE.length && writer.recover()) {
