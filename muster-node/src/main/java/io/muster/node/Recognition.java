@@ -62,9 +62,14 @@ final class Recognition {
             case Message.AppendReply reply -> knows(reply.from());
             case Message.HeartbeatReply reply -> knows(reply.from());
             case Message.VoteReply reply -> knows(reply.from());
-            case Message.ReadIndex question -> !others.isBehind(question.from());
-            case Message.TimeoutNow request -> !others.isBehind(request.from());
+            case Message.ReadIndex question -> mayAsk(question.from());
+            case Message.TimeoutNow request -> mayAsk(request.from());
         };
+    }
+
+    /** By this group alone: the log of another one, from which this node was removed, will never know more. */
+    private boolean mayAsk(long key) {
+        return !others.isBehind(key) || (newest.get().member(key) != null && knows(key));
     }
 
     /**
