@@ -78,7 +78,8 @@ final class SimReplica implements NodeView {
     }
 
     void recovered(Ledger found, Restored restored) {
-        if (forgotten && found.last() == 0) {
+        // a term without entries is still something: the node has stopped before it could forget
+        if (forgotten && found.last() == 0 && restored.hardState().term() == 0) {
             journal.become(new Journal(group.committed()));
         }
         journal.recovered(name(), found, restored.hardState());
