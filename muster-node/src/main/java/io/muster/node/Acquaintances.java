@@ -315,11 +315,11 @@ final class Acquaintances implements Doorkeeper {
         }
         // whoever is no member any more, and has not heard of that, judges by a log that has ended; but that these data
         // have gone back in time is true whoever says it
-        if (reason == DisconnectReason.OTHER_DATA && peer != 0 && logs.any() && logs.member(peer) == null) {
+        Diary own = diary.now();
+        if (reason == DisconnectReason.OTHER_DATA && peer != 0 && logs.hasLeft(peer, self, own.data())) {
             return;
         }
         complain("MUSTER-0604", text);
-        Diary own = diary.now();
         if (reason == DisconnectReason.OLD_DATA && !renewed) {
             // under the old number nobody would ever know these data from those that are lost
             renewed = true;

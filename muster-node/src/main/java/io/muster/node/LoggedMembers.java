@@ -42,6 +42,23 @@ record LoggedMembers(Supplier<List<Status>> groups, Supplier<List<Status>> lasti
                 .anyMatch(each -> !each.membership().members().isEmpty());
     }
 
+    /**
+     * Whether a peer is no member any more. Once a group names the data of this node, those that do not have no say:
+     * they may be anywhere in a past that they are catching up with.
+     */
+    boolean hasLeft(long peer, long self, long data) {
+        List<Status> present =
+                groups.get().stream().filter(each -> names(each, self, data)).toList();
+        return present.isEmpty()
+                ? any() && member(peer) == null
+                : present.stream().allMatch(each -> each.membership().member(peer) == null);
+    }
+
+    private static boolean names(Status group, long key, long data) {
+        Membership.Member member = group.membership().member(key);
+        return member != null && Profile.of(member).data() == data;
+    }
+
     /** Whether a group that every member has does not know this one. */
     boolean lacks(long key) {
         return lasting.get().stream().anyMatch(each -> each.membership().member(key) == null);

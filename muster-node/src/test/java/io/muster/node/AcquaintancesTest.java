@@ -335,6 +335,17 @@ class AcquaintancesTest extends AtTheDoor {
         assertTrue(door.astray(), "who is not known by name is one of the configured addresses");
     }
 
+    /** Seed 6510785: one of two voters was silenced for good. */
+    @Test
+    void whoeverIsAMemberOnlyInThePastOfAGroupThatCatchesUpSilencesNobody() {
+        Membership named = naming("n1", diary.now().data());
+        groups(named.with(List.of(new Change(N2, Standing.GONE, null))).settled(), THREE);
+        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertFalse(door.astray());
+        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", NodeKey.of("n3"));
+        assertTrue(door.astray());
+    }
+
     /** A backup may be older than all members that are left. */
     @Test
     void aNodeThatHasGoneBackInTimeBelievesItWhoeverSaysSo() {
