@@ -316,7 +316,7 @@ final class Acquaintances implements Doorkeeper {
         // whoever is no member any more, and has not heard of that, judges by a log that has ended; but that these data
         // have gone back in time is true whoever says it
         Diary own = diary.now();
-        if (reason == DisconnectReason.OTHER_DATA && peer != 0 && logs.hasLeft(peer, self, own.data())) {
+        if (reason == DisconnectReason.OTHER_DATA && peer != 0 && logs.hasLeft(peer, self, own)) {
             return;
         }
         complain("MUSTER-0604", text);

@@ -46,17 +46,22 @@ record LoggedMembers(Supplier<List<Status>> groups, Supplier<List<Status>> lasti
      * Whether a peer is no member any more. Once a group names the data of this node, those that do not have no say:
      * they may be anywhere in a past that they are catching up with.
      */
-    boolean hasLeft(long peer, long self, long data) {
+    boolean hasLeft(long peer, long self, Diary own) {
         List<Status> present =
-                groups.get().stream().filter(each -> names(each, self, data)).toList();
+                groups.get().stream().filter(each -> means(each, self, own)).toList();
         return present.isEmpty()
                 ? any() && member(peer) == null
                 : present.stream().allMatch(each -> each.membership().member(peer) == null);
     }
 
-    private static boolean names(Status group, long key, long data) {
-        Membership.Member member = group.membership().member(key);
-        return member != null && Profile.of(member).data() == data;
+    /** A founder votes before it is named. */
+    private static boolean means(Status group, long self, Diary own) {
+        Membership.Member member = group.membership().member(self);
+        if (member == null) {
+            return false;
+        }
+        long named = Profile.of(member).data();
+        return named == 0 ? !own.joins() : named == own.data();
     }
 
     /** Whether a group that every member has does not know this one. */

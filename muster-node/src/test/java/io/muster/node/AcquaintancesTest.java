@@ -339,11 +339,14 @@ class AcquaintancesTest extends AtTheDoor {
     @Test
     void whoeverIsAMemberOnlyInThePastOfAGroupThatCatchesUpSilencesNobody() {
         Membership named = naming("n1", diary.now().data());
-        groups(named.with(List.of(new Change(N2, Standing.GONE, null))).settled(), THREE);
+        Membership without =
+                named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
+        groups(without, naming("n1", 77));
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
         assertFalse(door.astray());
-        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", NodeKey.of("n3"));
-        assertTrue(door.astray());
+        groups(without, THREE);
+        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertTrue(door.astray(), "a founder votes with that member, though it is not named there");
     }
 
     /** A backup may be older than all members that are left. */
