@@ -97,8 +97,9 @@ final class StatusView {
 
     /** How long the state has been behind what the leader has committed. */
     private static long lagMillis(GroupSnapshot seen, GroupState state, long now) {
-        boolean level =
-                seen.lag().since() == 0 || state.applied() >= seen.status().leaderCommit();
+        // in a new term no leader has said anything yet
+        long committed = Math.max(seen.status().leaderCommit(), seen.status().commit());
+        boolean level = seen.lag().since() == 0 || state.applied() >= committed;
         return level ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
     }
 

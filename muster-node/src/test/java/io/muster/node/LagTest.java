@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.node.Lag.Seen;
 import org.junit.jupiter.api.Test;
@@ -14,9 +15,26 @@ class LagTest {
         assertEquals(new Seen(0, false), lag.look(5, 0, true, 10), "no leader has said anything");
         assertEquals(new Seen(11, false), lag.look(5, 20, true, 11));
         assertEquals(new Seen(11, false), lag.look(19, 30, true, 12));
-        assertEquals(new Seen(13, true), lag.look(20, 30, true, 13), "under load there is always something new");
+        assertEquals(new Seen(12, true), lag.look(20, 30, true, 13), "under load there is always something new");
         assertEquals(new Seen(0, true), lag.look(30, 30, true, 14));
         assertEquals(new Seen(15, true), lag.look(30, 31, false, 15), "that a little is missing again changes nothing");
+    }
+
+    @Test
+    void aStateThatFallsEverFurtherBehindNeverLooksFresh() {
+        // entry n is committed at time n, and applied at time 3n
+        for (long now = 3; now < 30_000; now++) {
+            long oldest = now / 3 + 1;
+            long since = lag.look(now / 3, now, true, now).since();
+            assertTrue(since <= Math.max(3, oldest) && since >= oldest * 9 / 10, since + " at " + now);
+        }
+    }
+
+    @Test
+    void aNewTermDoesNotMakeUpForWhatIsMissing() {
+        lag.look(5, 20, true, 10);
+        assertEquals(10, lag.look(5, 0, false, 500).since());
+        assertEquals(10, lag.look(6, 21, false, 600).since());
     }
 
     @Test
