@@ -26,7 +26,11 @@ final class TransferToComplete implements Checker {
         }
         Ledger log = leader.journal().issued();
         for (NodeView node : nodes) {
-            if (node.key() == now.to() && !node.journal().held(log, now.last().index())) {
+            // a later leader may have cut what it had acknowledged, and it will not listen to this one
+            boolean later = node.journal().durableState().term() > now.term();
+            if (node.key() == now.to()
+                    && !later
+                    && !node.journal().held(log, now.last().index())) {
                 throw new InvariantViolation(
                         id(),
                         leader.name() + " tells " + node.name() + " to lead after " + now.last()

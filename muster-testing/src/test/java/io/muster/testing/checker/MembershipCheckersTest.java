@@ -124,6 +124,8 @@ class MembershipCheckersTest {
         nodes.addAll(List.of(leader, complete, behind));
         leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
         breaks("E4", () -> leader.says(new Message.TimeoutNow(GROUP, 1, 3, 1, new EntryId(2, 1))));
+        complete.saves(2, 0, true).cuts(2).appends(2, true);
+        leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
     }
 
     /** Leads, and hands over to n2 or to nobody. */
