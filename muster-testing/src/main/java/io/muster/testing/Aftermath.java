@@ -23,6 +23,7 @@ import io.muster.testing.sim.SimWorld;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -85,11 +86,19 @@ final class Aftermath {
         load.steady();
         FewLeaders leaders = new FewLeaders(elected(), groups.size());
         List<Goal> fresh = load.probe();
+        List<Long> backlog = groups.stream()
+                .map(nodes -> nodes.stream()
+                        .mapToLong(node -> node.status().commit())
+                        .max()
+                        .orElse(0))
+                .toList();
         runUntil(Math.max(healed + CALM, now() + CALM / 2));
         await(new JointLeft(groups), PATIENCE);
         Goal votes = new LossMadeGood(groups);
-        boolean all = comes(votes, PATIENCE);
-        fresh.forEach(goal -> await(goal, PATIENCE));
+        boolean all = comes(votes::reached, PATIENCE);
+        for (int group = 0; group < groups.size(); group++) {
+            awaitBehind(fresh.get(group), groups.get(group), backlog.get(group));
+        }
         load.stop();
         await(new CallsEnd(load::idle), PATIENCE);
         if (!all) {
@@ -117,7 +126,7 @@ final class Aftermath {
     }
 
     private void await(Goal goal, long patience) {
-        if (!comes(goal, patience)) {
+        if (!comes(goal::reached, patience)) {
             throw new InvariantViolation(
                     goal.id(),
                     "waited " + patience / 1_000 + " simulated ms for " + goal.what() + "; "
@@ -125,9 +134,17 @@ final class Aftermath {
         }
     }
 
-    private boolean comes(Goal goal, long patience) {
+    /** No call is answered before all is applied that was committed earlier, so its time counts from then. */
+    private void awaitBehind(Goal answered, List<NodeView> nodes, long backlog) {
+        BooleanSupplier applied =
+                () -> nodes.stream().allMatch(node -> node.status().applied() >= backlog);
+        boolean through = comes(() -> answered.reached() || applied.getAsBoolean(), CATCH_UP);
+        await(answered, through ? PATIENCE : 0);
+    }
+
+    private boolean comes(BooleanSupplier reached, long patience) {
         long end = now() + patience;
-        while (!goal.reached()) {
+        while (!reached.getAsBoolean()) {
             if (now() + STEP > end) {
                 return false;
             }
