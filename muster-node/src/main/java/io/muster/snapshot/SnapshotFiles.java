@@ -104,10 +104,15 @@ final class SnapshotFiles implements SnapshotStore {
 
     /** The disk may have been wrong only once; then the snapshot counts again. */
     private void lookAgain(String marker) {
-        Matcher snapshot = SNAPSHOT.matcher(marker.substring(0, marker.length() - BAD.length()));
-        if (!snapshot.matches()
-                || check(Integer.parseUnsignedInt(snapshot.group(1), 16)).isEmpty()) {
-            device.delete(marker);
+        String name = marker.substring(0, marker.length() - BAD.length());
+        Matcher snapshot = SNAPSHOT.matcher(name);
+        try {
+            if (!snapshot.matches()
+                    || check(Integer.parseUnsignedInt(snapshot.group(1), 16)).isEmpty()) {
+                device.delete(marker);
+            }
+        } catch (UncheckedIOException e) {
+            throw new LogFailedException(name, 0, "cannot check the snapshot that an earlier run found damaged", e);
         }
     }
 
