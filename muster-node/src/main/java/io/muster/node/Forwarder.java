@@ -60,6 +60,9 @@ final class Forwarder {
     // the call that opens the session and whose answer another node owes since some time
     private @Nullable WriteCall opening;
     private long openingSentAt;
+    // what the disk of a leader has said last, and the order of the last call that had come by then
+    private @Nullable StorageException diskSaid;
+    private long diskSaidTo;
 
     /**
      * Nobody has called yet.
@@ -212,9 +215,10 @@ final class Forwarder {
 
     private void refused(WriteCall call, MusterException refusal, long now) {
         call.underway = false;
-        if (!(call.refusal instanceof StorageException && refusal instanceof NoQuorumException)) {
-            // full disks pass the leadership round, which explains nothing to whoever gives up meanwhile
-            call.refusal = refusal;
+        call.refusal = refusal;
+        if (refusal instanceof StorageException said) {
+            diskSaid = said;
+            diskSaidTo = orders;
         }
         if (call.settled()) {
             return;
@@ -334,10 +338,7 @@ final class Forwarder {
         for (int i = 0; i < outstanding.size(); i++) {
             WriteCall call = outstanding.get(i);
             if (!call.settled() && call.deadline - now <= 0) {
-                if (call.refusal == null && ahead != null) {
-                    // what keeps the first one waiting keeps all behind it
-                    call.refusal = Refusals.again(ahead, call.id, election);
-                }
+                explain(call, ahead);
                 expire(call, now);
             }
             if (!call.settled()) {
@@ -348,6 +349,21 @@ final class Forwarder {
         sessions.tick(now);
         askAgain(now);
         retry(now);
+    }
+
+    /** Finds what has kept a call until its deadline, which need not be what it has met last. */
+    private void explain(WriteCall call, @Nullable MusterException ahead) {
+        if (call.refusal == null && ahead != null) {
+            // what keeps the first one waiting keeps all behind it
+            call.refusal = Refusals.again(ahead, "an earlier call waits: ", call.id, election);
+        }
+        boolean leaderless = call.refusal == null
+                || call.refusal instanceof NoQuorumException
+                || call.refusal instanceof NotLeaderException;
+        if (leaderless && diskSaid != null && call.order <= diskSaidTo) {
+            // full disks pass the leadership round, which explains nothing to whoever gives up meanwhile
+            call.refusal = Refusals.again(diskSaid, "while this call waited: ", call.id, election);
+        }
     }
 
     /**

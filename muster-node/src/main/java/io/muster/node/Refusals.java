@@ -80,11 +80,11 @@ final class Refusals {
         return parse(text, "the leader says: ", id, election);
     }
 
-    /** The refusal of one call, said of another one that waits behind it. */
-    static MusterException again(MusterException refusal, @Nullable CommandId id, Duration election) {
+    /** The refusal of one call, said of another one that has waited for the same reason. */
+    static MusterException again(MusterException refusal, String how, @Nullable CommandId id, Duration election) {
         String text = text(refusal);
         int end = text.lastIndexOf(" [command ");
-        return parse(end < 0 ? text : text.substring(0, end), "an earlier call waits: ", id, election);
+        return parse(end < 0 ? text : text.substring(0, end), how, id, election);
     }
 
     private static MusterException parse(String text, String who, @Nullable CommandId id, Duration election) {

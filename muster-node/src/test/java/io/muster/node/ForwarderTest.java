@@ -178,6 +178,25 @@ class ForwarderTest {
                 assertInstanceOf(StorageException.class, told.getCause()).reason());
     }
 
+    @Test
+    void onlyThoseHearOfADiskWhoWaitedWhenItRefused() {
+        Forwarder calls = forwarder(1);
+        WriteCall first = call(1);
+        WriteCall behind = call(2);
+        WriteCall later = call(3);
+        calls.arrive(first, 0);
+        calls.leaderIs(0, false, 1);
+        calls.arrive(behind, 2);
+        calls.reply(refusal(sentToken(), new StorageException(Reason.DISK_FULL, Outcome.DEFINITE, "full", null)), 3);
+        calls.tick(DEADLINE / 2);
+        calls.arrive(later, DEADLINE / 2);
+        calls.tick(DEADLINE);
+        assertInstanceOf(StorageException.class, first.future.exceptionNow());
+        StorageException told = assertInstanceOf(StorageException.class, behind.future.exceptionNow());
+        assertEquals(behind.id, told.commandId().orElseThrow());
+        assertInstanceOf(NoQuorumException.class, later.future.exceptionNow());
+    }
+
     /** A release may take long, and what is new in it is refused until its end. */
     @Test
     void aCommandThatAMemberDoesNotKnowHoldsUpNoOther() {

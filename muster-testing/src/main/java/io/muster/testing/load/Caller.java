@@ -115,6 +115,15 @@ public final class Caller {
         }
 
         /**
+         * What its latest failed attempt was told.
+         *
+         * @return null if none has failed
+         */
+        public @Nullable MusterException failure() {
+            return failure;
+        }
+
+        /**
          * How many answers came.
          *
          * @return 0 while nothing is known

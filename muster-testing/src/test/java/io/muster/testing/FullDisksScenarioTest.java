@@ -1,0 +1,55 @@
+package io.muster.testing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Outcome;
+import io.muster.StorageException;
+import io.muster.testing.load.Caller;
+import io.muster.testing.sim.SimNode;
+import io.muster.testing.sim.SimOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All disks are full, so the leadership goes round. */
+@Tag("F7")
+class FullDisksScenarioTest {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void whoeverGivesUpDuringAHandOverHearsOfTheDisks(long seed) {
+        SimCluster cluster = SimCluster.start(seed, SimOptions.THREE_NODES);
+        Caller caller = cluster.caller();
+        SimNode node = cluster.leader();
+        cluster.world().nodes().forEach(each -> each.disk().full(true));
+        while (acknowledged(cluster, caller.write(node, 0, Duration.ofMillis(500)))) {
+            assertTrue(node.status().last() < 10_000, "there is room without end");
+        }
+        cluster.world().nodes().forEach(each -> each.slowness().disk(10_000));
+        long term = cluster.term();
+        List<Caller.Write> writes = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            // a deadline in each tick
+            writes.add(caller.write(node, i, Duration.ofSeconds(1)));
+            cluster.run(10);
+        }
+        cluster.run(2_000);
+        assertTrue(cluster.term() > term + 3, "the leadership went round");
+        writes.removeIf(write -> write.failed() != Outcome.DEFINITE);
+        assertTrue(writes.size() > 800, "only what is under way at its deadline may end unknown");
+        for (Caller.Write write : writes) {
+            assertEquals(
+                    StorageException.Reason.DISK_FULL,
+                    assertInstanceOf(StorageException.class, write.failure()).reason());
+        }
+    }
+
+    private static boolean acknowledged(SimCluster cluster, Caller.Write write) {
+        cluster.await("an answer", 1_000, () -> write.answers() > 0);
+        return write.acknowledged();
+    }
+}
