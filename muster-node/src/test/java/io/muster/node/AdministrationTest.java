@@ -71,9 +71,9 @@ class AdministrationTest extends WithCluster {
         cluster.stop(cluster.indexOf(leader));
         Cluster.Member next = cluster.leader();
         assertEquals(term + 1, next.leadingTerm());
-        assertTrue(
-                events.contains(new ClusterEvent.LeadershipTransferred(Cluster.GROUP, term + 1, next.id())),
-                () -> "no transfer in " + events);
+        Await.until(
+                "the transfer is told",
+                () -> events.contains(new ClusterEvent.LeadershipTransferred(Cluster.GROUP, term + 1, next.id())));
     }
 
     /** The deadline may come at any moment: only before anything was asked for is it known that nothing happens. */

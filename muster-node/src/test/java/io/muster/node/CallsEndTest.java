@@ -111,7 +111,9 @@ class CallsEndTest extends WithCluster {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
         CompletableFuture<CommandResult> stuck = submit(node, "block");
-        Await.until("the state is blocked", () -> node.status().applierAgeMillis() > 20);
+        Await.until(
+                "the state is blocked",
+                () -> node.journal().blocked() && node.status().applierAgeMillis() > 20);
         List<CompletableFuture<?>> calls = pending(node, 10);
         cluster.stop(0);
         node.journal().gate.countDown();
@@ -169,7 +171,9 @@ class CallsEndTest extends WithCluster {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
         CompletableFuture<CommandResult> stuck = submit(node, "block");
-        Await.until("the state is blocked", () -> node.status().applierAgeMillis() > 20);
+        Await.until(
+                "the state is blocked",
+                () -> node.journal().blocked() && node.status().applierAgeMillis() > 20);
         for (Consistency level : List.of(Consistency.LOCAL, Consistency.LINEARIZABLE)) {
             MusterException late = assertThrows(
                     MusterException.class,
@@ -187,7 +191,9 @@ class CallsEndTest extends WithCluster {
         Cluster.Member node = cluster.start(0);
         node.write("before");
         List<CompletableFuture<?>> calls = new ArrayList<>(List.of(submit(node, "block"), submit(node, "second")));
-        Await.until("the state is blocked", () -> node.status().applierAgeMillis() > 20);
+        Await.until(
+                "the state is blocked",
+                () -> node.journal().blocked() && node.status().applierAgeMillis() > 20);
         MusterException full = failures(List.of(submit(node, "refused"))).get(0);
         assertEquals("MUSTER-0104", full.code());
         calls.add(CompletableFuture.supplyAsync(
@@ -222,6 +228,7 @@ class CallsEndTest extends WithCluster {
     @Tag("F40")
     void bytesThatAreNoCommandAreRefusedAtTheDoorAndInTheLogAndHaltNobody() {
         cluster = Cluster.started(directory, 3);
+        cluster.awaitNamed();
         Cluster.Member leader = cluster.leader();
         leader.write("before");
         for (Cluster.Member node : cluster.running()) {

@@ -10,6 +10,7 @@ import io.muster.WriteOptions;
 import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
+import io.muster.raft.Membership;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
@@ -355,6 +356,15 @@ final class Cluster implements AutoCloseable {
                 .allMatch(seen -> seen.ready()
                         && seen.members().size() == count
                         && seen.members().stream().allMatch(member -> member.role() == io.muster.Member.Role.VOTER)));
+    }
+
+    /** Waits for the entry that names the data of all founders: the last one that a leader appends unasked. */
+    void awaitNamed() {
+        Await.until("the founders are named", () -> running().stream()
+                .map(each -> each.gate.configuration)
+                .anyMatch(sent -> sent != null
+                        && Membership.decode(sent.payload()).members().stream()
+                                .allMatch(member -> Profile.of(member).data() != 0)));
     }
 
     /** Waits until no running node misses any member. */

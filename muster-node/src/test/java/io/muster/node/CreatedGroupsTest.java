@@ -368,6 +368,7 @@ class CreatedGroupsTest extends WithCluster {
         create(0);
         List<ClusterEvent> events = new CopyOnWriteArrayList<>();
         cluster.get(0).node().listen(events::add);
+        cluster.awaitContact();
         cluster.stop(2);
         Await.until("it is missed", () -> events.stream()
                 .anyMatch(event -> event instanceof ClusterEvent.MemberSuspected seen

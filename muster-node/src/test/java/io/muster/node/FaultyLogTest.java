@@ -145,8 +145,12 @@ class FaultyLogTest extends WithCluster {
         start(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");
+        // else the two followers may commit it before the log of the leader has had its turn
+        CountDownLatch slower = new CountDownLatch(1);
+        logOf(cluster.others(leader).get(1)).hangs = slower;
         logOf(leader).fails = true;
         assertThrows(MusterException.class, () -> leader.write("during", WriteOptions.of(Duration.ofSeconds(2))));
+        slower.countDown();
         Cluster.Member other = cluster.others(leader).get(0);
         other.write("after");
         assertTrue(other.read().contains("after"));

@@ -2,6 +2,8 @@ package io.muster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.log.FileDevice;
+import io.muster.wire.NodeKey;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +20,11 @@ class OldCopyTest extends WithCluster {
         cluster.stop(0);
         Directories.copy(cluster.data(0), directory.resolve("backup"));
         cluster.start(0);
-        Await.until(
-                "all have met its second start", () -> cluster.get(0).status().ready());
+        Await.until("it is ready", () -> cluster.get(0).status().ready());
+        Await.until("n2 has noted its second start", () -> DiaryFile.peek(new FileDevice(cluster.data(1)))
+                .map(diary -> diary.met().get(NodeKey.of("n1")))
+                .filter(met -> met.starts() == 2)
+                .isPresent());
         cluster.converge();
         cluster.kill(1);
         cluster.leader().write("two");

@@ -367,6 +367,7 @@ class ThreeNodesTest extends WithCluster {
     @Test
     @Tag("R2")
     void readsOnFollowersAppendNothing() {
+        cluster.awaitNamed();
         Cluster.Member leader = cluster.leader();
         leader.write("x");
         cluster.converge();
