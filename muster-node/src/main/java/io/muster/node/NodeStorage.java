@@ -20,6 +20,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
@@ -333,14 +334,14 @@ record NodeStorage(
         List<SnapshotMark> marks = snapshots.marks(group);
         SnapshotMark newest = marks.isEmpty() ? null : marks.getFirst();
         if (base.index() > (newest == null ? 0 : newest.last().index())) {
-            String damage = snapshots
+            SnapshotDamagedException damage = snapshots
                     .damage(group)
-                    .map(each -> String.valueOf(each.getMessage()))
-                    .orElse("no snapshot reaches that far");
+                    .orElseGet(() ->
+                            new SnapshotDamagedException(StoredData.SNAPSHOTS, 0, "no snapshot reaches that far"));
             throw new StorageException(
                     StorageException.Reason.CORRUPT,
                     Outcome.DEFINITE,
-                    "the log of group " + group + " begins behind entry " + base.index() + ", and " + damage
+                    "the log of group " + group + " begins behind entry " + base.index() + "; " + damage.getMessage()
                             + ". DataDirectory.at(..).repair() lets the node get its data from the others",
                     null);
         }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredData implements DataDirectory {
     private static final String LOG = "log";
-    private static final String SNAPSHOTS = "snap";
+    static final String SNAPSHOTS = "snap";
     private static final String ASIDE = "damaged-";
 
     private final Path directory;

@@ -2,16 +2,33 @@ package io.muster.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ClusterStatus;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
 import io.muster.testing.load.Caller;
+import io.muster.testing.load.KeyValue;
 import io.muster.testing.sim.Failpoint;
+import io.muster.testing.sim.Frames;
 import io.muster.testing.sim.SimData;
 import io.muster.testing.sim.SimDisk;
+import io.muster.testing.sim.SimNetwork;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
+import io.muster.wire.Call;
+import io.muster.wire.FrameCodec;
+import io.muster.wire.FrameLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +151,102 @@ class BugsOfOthersScenarioTest {
                         Failpoint.DELETE_SNAPSHOT,
                         Failpoint.COMPACT_LOG)
                 .forEach(this::losePowerAt);
+    }
+
+    @Test
+    @Tag("B65")
+    void b65ANodeWithAGapBeforeItsLogDoesNotStartAndSaysWhy() {
+        for (int i = 0; i < 50; i++) {
+            write(leader);
+        }
+        cluster.run(3_000);
+        follower.crash(SimDisk.Loss.NONE);
+        SimData.Backup whole = follower.data().backup();
+        follower.disk().damage().files().stream()
+                .filter(file -> file.endsWith(".snap"))
+                .forEach(follower.disk()::delete);
+        follower.start();
+        cluster.run(1_000);
+        assertFalse(follower.running());
+        assertTrue(follower.trouble().contains("no snapshot reaches that far"), follower.trouble());
+        long value = write(leader);
+        follower.data().restore(whole);
+        start(follower);
+        cluster.converge();
+        assertEquals(value, read(follower));
+    }
+
+    @Test
+    @Tag("B70")
+    void b70NothingOldComesBackWhereverTheMakingOrReuseOfASegmentEnds() {
+        List.of(
+                        Failpoint.WRITE_HEADER,
+                        Failpoint.RENAME_SEGMENT,
+                        Failpoint.RECYCLE_SEGMENT,
+                        Failpoint.CLEAR_SEGMENT,
+                        Failpoint.FORCE_LOG_DIRECTORY)
+                .forEach(this::losePowerAt);
+    }
+
+    @Test
+    @Tag("B76")
+    void b76ACommandThatFailsOnOneReplicaIsNotSkippedThere() {
+        long before = write(leader);
+        cluster.converge();
+        long applied = follower.status().applied();
+        assertInstanceOf(KeyValue.class, follower.state(0)).exhaust();
+        write(leader);
+        long value = write(leader);
+        cluster.run(3_000);
+        assertEquals(applied, follower.status().applied());
+        assertEquals(before, cluster.valueAt(follower, 0));
+        String reason = String.valueOf(follower.<ClusterStatus>call(running -> running.status("default")));
+        assertTrue(reason.contains("MUSTER-0402"), reason);
+        follower.crash(SimDisk.Loss.NONE);
+        start(follower);
+        cluster.converge();
+        assertEquals(value, read(follower));
+    }
+
+    /** Notices when anybody makes an object of its bytes. */
+    private record Gadget() implements Serializable {
+        static final AtomicInteger MADE = new AtomicInteger();
+
+        Gadget {
+            MADE.incrementAndGet();
+        }
+    }
+
+    @Test
+    @Tag("B77")
+    void b77ASerialisedObjectIsRefusedUnreadEvenFromAMember() throws IOException {
+        ByteArrayOutputStream gadget = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ObjectOutputStream(gadget)) {
+            out.writeObject(new Gadget());
+        }
+        int made = Gadget.MADE.get();
+        cluster.run(3_000);
+        long last = leader.status().last();
+        List<Call.Reply> replies = new ArrayList<>();
+        cluster.world().network().filter((from, to, frame) -> {
+            if (!Frames.isMessage(frame)
+                    && FrameCodec.decodeCall(ByteBuffer.wrap(frame), FrameLimits.DEFAULT) instanceof Call.Reply reply) {
+                replies.add(reply);
+            }
+            return true;
+        });
+        for (EntryKind kind : List.of(EntryKind.COMMAND, EntryKind.SESSION, EntryKind.CONFIG)) {
+            Call call = new Call.Propose(1, kind.code(), 1_000, kind.code(), Payload.wrap(gadget.toByteArray()));
+            ByteBuffer frame = ByteBuffer.allocate(FrameCodec.sizeOf(call));
+            FrameCodec.encode(call, frame);
+            cluster.world().network().send(follower.index(), leader.index(), SimNetwork.BULK, frame.array());
+        }
+        cluster.await("three answers", 1_000, () -> replies.size() == 3);
+        replies.forEach(reply -> assertEquals(Call.Reply.REFUSED, reply.outcome()));
+        assertEquals(made, Gadget.MADE.get());
+        assertEquals(last, leader.status().last());
+        write(follower);
+        cluster.converge();
     }
 
     /** The follower must start again and come to the state of the others. */

@@ -31,6 +31,7 @@ public final class KeyValue implements SimState {
     private final TreeMap<Integer, Long> values = new TreeMap<>();
     private long history;
     private long position;
+    private boolean exhausted;
 
     private KeyValue(NodeView node, ClientOracle oracle) {
         this.node = node;
@@ -63,9 +64,18 @@ public final class KeyValue implements SimState {
         return ByteBuffer.wrap(result).getLong();
     }
 
+    /** The next command ends with an {@link OutOfMemoryError}, on this replica alone. */
+    public void exhaust() {
+        exhausted = true;
+    }
+
     /** Carries a command out; the result is the serial that the key had before. */
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
+        if (exhausted) {
+            exhausted = false;
+            throw new OutOfMemoryError("simulated");
+        }
         ByteBuffer in = ByteBuffer.wrap(command);
         boolean sets = in.get() == SET;
         int key = in.getInt();
