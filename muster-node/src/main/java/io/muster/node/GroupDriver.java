@@ -209,6 +209,12 @@ final class GroupDriver {
         step(news);
     }
 
+    /** This node has had no turn since a tick. What it reads first has lain in its sockets for as long. */
+    void stoodStill(long since) {
+        step(new Input.StoodStill(since));
+        lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+    }
+
     void callsConnected(long peer) {
         begin();
         calls.callsConnected(peer, now);
@@ -437,6 +443,7 @@ final class GroupDriver {
                     wiring.name(), ledTerm, wiring.node().config().node().id()));
         }
         long applied = wiring.state().applied();
+        lag.heard(status.quorumContact(), status.leaderCommit());
         Lag.Seen behind =
                 lag.look(applied, status.leaderCommit(), wiring.state().term() == status.term(), now);
         boolean recovered = applied >= wiring.restored().hardState().commit();
@@ -458,6 +465,9 @@ final class GroupDriver {
     void quorum(boolean has) {
         if (has != quorum) {
             quorum = has;
+            if (!has) {
+                lag.away(Math.min(snapshot.quorumContact(), steps.given()));
+            }
             String self = wiring.node().config().node().id();
             event(
                     has

@@ -10,9 +10,14 @@ final class Lag {
     /** Commits within this part of the lag share one time, the earliest: so there are some hundred at the very most. */
     private static final int GRAIN = 16;
 
+    private static final long IN_TOUCH = Long.MIN_VALUE;
+
     // oldest first; kept from leader to leader, since what is committed stays so
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
+    // tick up to which this node was out of touch, and what had been committed when it came back
+    private long awayUntil = IN_TOUCH;
+    private long owed;
 
     /** Entries up to an index, the first of which is known to be committed since a time. */
     private record Missing(long upTo, long since) {}
@@ -21,10 +26,25 @@ final class Lag {
      * What there is to say now.
      *
      * @param since when it heard of the oldest commit that it lacks, in nanoseconds; 0 if it is level
-     * @param caughtUp whether it has held all that a leader had committed at some moment since the start
+     * @param upTo newest commit that it lacks, whichever leader has told of it; 0 if it is level
+     * @param caughtUp whether it has held all that a leader had committed at some moment since the start, and since it
+     *     was out of touch last
      */
-    record Seen(long since, boolean caughtUp) {
-        static final Seen NOTHING = new Seen(0, false);
+    record Seen(long since, long upTo, boolean caughtUp) {
+        static final Seen NOTHING = new Seen(0, 0, false);
+    }
+
+    /** Nothing that is heard up to a tick tells how much was committed meanwhile, or how long ago. */
+    void away(long untilTick) {
+        awayUntil = Math.max(awayUntil, untilTick);
+    }
+
+    /** A leader was heard last in a tick, and had committed up to an index. */
+    void heard(long tick, long committed) {
+        if (awayUntil != IN_TOUCH && tick > awayUntil) {
+            awayUntil = IN_TOUCH;
+            owed = Math.max(owed, committed);
+        }
     }
 
     /**
@@ -49,6 +69,9 @@ final class Lag {
             boolean near = now - missing.getLast().since <= (now - missing.getFirst().since) / GRAIN;
             missing.add(new Missing(committed, near ? missing.removeLast().since : now));
         }
-        return new Seen(missing.isEmpty() ? 0 : missing.getFirst().since, caughtUp);
+        boolean back = caughtUp && awayUntil == IN_TOUCH && applied >= owed;
+        return missing.isEmpty()
+                ? new Seen(0, 0, back)
+                : new Seen(missing.getFirst().since, missing.getLast().upTo, back);
     }
 }

@@ -193,7 +193,7 @@ final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Outlets {
             long before = tick;
             tick = next;
             if (clock.stoodStill(before, next)) {
-                groups.forEach(group -> group.hear(new Input.StoodStill(before)));
+                groups.forEach(group -> group.stoodStill(before));
             }
             life.ticked(nowNanos);
             groups.tick(tick);

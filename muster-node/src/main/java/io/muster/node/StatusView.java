@@ -97,9 +97,7 @@ final class StatusView {
 
     /** How long the state has been behind what the leader has committed. */
     private static long lagMillis(GroupSnapshot seen, GroupState state, long now) {
-        // in a new term no leader has said anything yet
-        long committed = Math.max(seen.status().leaderCommit(), seen.status().commit());
-        boolean level = seen.lag().since() == 0 || state.applied() >= committed;
+        boolean level = state.applied() >= seen.lag().upTo();
         return level ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
     }
 
@@ -155,7 +153,7 @@ final class StatusView {
         boolean behind = standard == MusterConfig.Readiness.CAUGHT_UP
                 && (!seen.lag().caughtUp() || lag > config.health().maxLag().toMillis());
         if (recovering == null && behind) {
-            if (seen.status().leaderCommit() == 0) {
+            if (seen.status().leaderCommit() <= state.applied()) {
                 return "MUSTER-0103 not caught up: the leader has not said yet what is committed";
             }
             return "MUSTER-0103 not caught up: index " + state.applied() + " is applied, the leader has committed "

@@ -1,0 +1,78 @@
+package io.muster.testing;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.raft.Message;
+import io.muster.testing.load.Caller;
+import io.muster.testing.sim.SimNode;
+import io.muster.testing.sim.SimOptions;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** A node that lacks what was committed long ago is not ready, not for a millisecond. */
+class ReadinessScenarioTest {
+    private final SimCluster cluster = SimCluster.start(5, SimOptions.THREE_NODES);
+    private final Caller caller = cluster.caller();
+    private final SimNode leader = cluster.leader();
+    private final SimNode behind = cluster.otherThan(leader);
+
+    private boolean ready() {
+        return Objects.requireNonNull(behind.node()).status("default").ready();
+    }
+
+    /** It hears what is committed, as far as it hears anything, and gets no entries. */
+    private void leaveBehind() {
+        cluster.await("it to be ready", 1_000, this::ready);
+        cluster.drop(message -> message instanceof Message.Append && message.to() == behind.key());
+    }
+
+    private void writeAndWait() {
+        Caller.Write write = caller.write(leader, 0);
+        cluster.run(5_000);
+        assertTrue(write.acknowledged());
+    }
+
+    private void demandNotReadyUntilItHasAll() {
+        for (int millis = 0; millis < 3_000; millis++) {
+            assertFalse(ready(), "after " + millis + " ms");
+            cluster.run(1);
+        }
+        cluster.world().network().clearFilters();
+        cluster.await("it to be ready again", 3_000, this::ready);
+        cluster.converge();
+    }
+
+    @Test
+    void notWhenANewTermBegins() {
+        leaveBehind();
+        writeAndWait();
+        SimNode next = cluster.otherThan(leader, behind);
+        cluster.drop(message ->
+                message.from() == next.key() && message.to() == behind.key() && !(message instanceof Message.Vote));
+        leader.call(running -> {
+            running.administration().transfer("default", next.name(), Duration.ofSeconds(1));
+            return true;
+        });
+        demandNotReadyUntilItHasAll();
+    }
+
+    @Test
+    void notWhenItComesBackFromAPartition() {
+        leaveBehind();
+        cluster.isolate(behind);
+        writeAndWait();
+        cluster.world().network().heal();
+        demandNotReadyUntilItHasAll();
+    }
+
+    @Test
+    void notWhenItGoesOnAfterAPause() {
+        leaveBehind();
+        behind.pause(60_000_000);
+        writeAndWait();
+        behind.resume();
+        demandNotReadyUntilItHasAll();
+    }
+}
