@@ -7,6 +7,7 @@ import io.muster.raft.Status;
 import io.muster.raft.quorum.VoterSet;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,21 +48,21 @@ record LoggedMembers(Supplier<List<Status>> groups, Supplier<List<Status>> lasti
      * they may be anywhere in a past that they are catching up with.
      */
     boolean hasLeft(long peer, long self, Diary own) {
-        List<Status> present =
-                groups.get().stream().filter(each -> means(each, self, own)).toList();
-        return present.isEmpty()
-                ? any() && member(peer) == null
-                : present.stream().allMatch(each -> each.membership().member(peer) == null);
+        List<Status> named = groups.get().stream()
+                .filter(each -> knowsBy(each, self, own.data()))
+                .toList();
+        if (named.isEmpty()) {
+            return any() && member(peer) == null;
+        }
+        // where it may vote before it is named, as Diary.isMeant has it
+        List<Status> founded = own.arrives() ? List.of() : own.joins() ? lasting.get() : groups.get();
+        return Stream.concat(named.stream(), founded.stream().filter(each -> knowsBy(each, self, 0)))
+                .allMatch(each -> each.membership().member(peer) == null);
     }
 
-    /** A founder votes before it is named. */
-    private static boolean means(Status group, long self, Diary own) {
-        Membership.Member member = group.membership().member(self);
-        if (member == null) {
-            return false;
-        }
-        long named = Profile.of(member).data();
-        return named == 0 ? !own.joins() : named == own.data();
+    private static boolean knowsBy(Status group, long key, long data) {
+        Membership.Member member = group.membership().member(key);
+        return member != null && Profile.of(member).data() == data;
     }
 
     /** Whether a group that every member has does not know this one. */

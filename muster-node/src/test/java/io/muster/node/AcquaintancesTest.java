@@ -349,6 +349,24 @@ class AcquaintancesTest extends AtTheDoor {
         assertTrue(door.astray(), "a founder votes with that member, though it is not named there");
     }
 
+    @Test
+    void aFounderThatNoGroupNamesBelievesAMemberOfAnyOfThem() {
+        groups(naming("n1", 77), Membership.ofVoters(N1));
+        door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
+        assertTrue(door.astray());
+    }
+
+    @Test
+    void theFoundersOfAGroupHaveASayOverWhoeverHasJoinedOnlyIfItVotesWithThem() {
+        Membership without = naming("n1", 5)
+                .with(List.of(new Change(N2, Standing.GONE, null)))
+                .settled();
+        List<Status> both = List.of(status(without, 1, 1), status(THREE, 1, 1));
+        LoggedMembers logs = new LoggedMembers(() -> both, () -> both);
+        assertTrue(logs.hasLeft(N2, N1, Diary.fresh(5, true)));
+        assertFalse(logs.hasLeft(N2, N1, Diary.fresh(5, true).settled()));
+    }
+
     /** A backup may be older than all members that are left. */
     @Test
     void aNodeThatHasGoneBackInTimeBelievesItWhoeverSaysSo() {
