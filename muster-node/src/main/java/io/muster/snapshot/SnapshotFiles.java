@@ -58,19 +58,19 @@ final class SnapshotFiles implements SnapshotStore {
             throw new IllegalArgumentException("chunks of " + chunkBytes + " bytes");
         }
         SnapshotFiles store = new SnapshotFiles(device, clusterId, chunkBytes);
-        List<String> names = device.list(DIRECTORY);
-        for (String name : names) {
-            store.find(DIRECTORY + "/" + name);
-        }
-        names.stream().filter(name -> name.endsWith(BAD)).forEach(name -> store.lookAgain(DIRECTORY + "/" + name));
         try {
+            List<String> names = device.list(DIRECTORY);
+            for (String name : names) {
+                store.find(DIRECTORY + "/" + name);
+            }
+            names.stream().filter(name -> name.endsWith(BAD)).forEach(name -> store.lookAgain(DIRECTORY + "/" + name));
             if (!names.isEmpty() || device.exists(DIRECTORY)) {
                 // what was not forced is undone by the next power loss: a name that is seen, and one that is deleted
                 device.forceDirectory(DIRECTORY);
             }
             return store;
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(DIRECTORY, 0, "cannot make the names of snapshots durable", e);
+            throw new LogFailedException(DIRECTORY, 0, "cannot put the directory of snapshots in order", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class SnapshotFiles implements SnapshotStore {
                 device.delete(marker);
             }
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(name, 0, "cannot check the snapshot that an earlier run found damaged", e);
+            throw new LogFailedException(marker, 0, "cannot check the snapshots of the group that is marked here", e);
         }
     }
 
