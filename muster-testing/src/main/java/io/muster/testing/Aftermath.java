@@ -1,6 +1,8 @@
 package io.muster.testing;
 
 import io.muster.raft.InvariantViolation;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
 import io.muster.testing.checker.CallsEnd;
 import io.muster.testing.checker.ClientOracle;
@@ -52,9 +54,10 @@ final class Aftermath {
     private final Workload load;
     private final List<SimNode> core;
     private final List<List<NodeView>> groups;
-    private final NothingRetained retained;
+
     private final SteadyProgress progress;
     private final long healed;
+    private List<Goal> fresh = List.of();
 
     /**
      * The faults have just ended.
@@ -69,9 +72,7 @@ final class Aftermath {
         this.groups = IntStream.range(0, world.groups().size())
                 .mapToObj(group -> core.stream().map(node -> node.view(group)).toList())
                 .toList();
-        // each group has its probe, and the node is a caller as well: it opens sessions, and keeps the catalogue
-        long calls = CALLS_MAX * (load.clients() + groups.size() + 1);
-        this.retained = new NothingRetained(calls, calls * CALL_BYTES);
+
         this.healed = now();
         this.progress = new SteadyProgress(healed, achieved());
     }
@@ -85,7 +86,7 @@ final class Aftermath {
         await(new LeaderFollowed(groups), Math.max(10 * world.options().electionMicros(), CALM));
         load.steady();
         FewLeaders leaders = new FewLeaders(elected(), groups.size());
-        List<Goal> fresh = load.probe();
+        fresh = load.probe();
         List<Long> backlog = groups.stream()
                 .map(nodes -> nodes.stream()
                         .mapToLong(node -> node.status().commit())
@@ -93,6 +94,7 @@ final class Aftermath {
                         .orElse(0))
                 .toList();
         runUntil(Math.max(healed + CALM, now() + CALM / 2));
+        demandBounds();
         await(new JointLeft(groups), PATIENCE);
         Goal votes = new LossMadeGood(groups);
         boolean all = comes(votes::reached, PATIENCE);
@@ -134,12 +136,27 @@ final class Aftermath {
         }
     }
 
-    /** No call is answered before all is applied that was committed earlier, so its time counts from then. */
+    /** No call is answered before the leader has applied what was committed earlier; it must get on with that. */
     private void awaitBehind(Goal answered, List<NodeView> nodes, long backlog) {
-        BooleanSupplier applied =
-                () -> nodes.stream().allMatch(node -> node.status().applied() >= backlog);
-        boolean through = comes(() -> answered.reached() || applied.getAsBoolean(), CATCH_UP);
-        await(answered, through ? PATIENCE : 0);
+        long end = now() + CATCH_UP;
+        while (!answered.reached() && appliedByLeader(nodes) < backlog) {
+            long before = appliedByLeader(nodes);
+            if (now() > end || !comes(() -> answered.reached() || appliedByLeader(nodes) > before, PATIENCE)) {
+                throw new InvariantViolation(
+                        answered.id(),
+                        "the leader has applied only " + before + " of " + backlog + ", before " + answered.what());
+            }
+        }
+        await(answered, PATIENCE);
+    }
+
+    private static long appliedByLeader(List<NodeView> nodes) {
+        return nodes.stream()
+                .map(NodeView::status)
+                .filter(status -> status.role() == Role.LEADER)
+                .mapToLong(Status::applied)
+                .max()
+                .orElse(0);
     }
 
     private boolean comes(BooleanSupplier reached, long patience) {
@@ -150,14 +167,26 @@ final class Aftermath {
             }
             runUntil(now() + STEP);
             progress.look(now(), achieved());
-            for (SimNode node : core) {
-                RunningNode running = node.node();
-                if (running != null) {
-                    retained.bounded(node.name(), running.metrics());
-                }
-            }
+            demandBounds();
         }
         return true;
+    }
+
+    private void demandBounds() {
+        NothingRetained retained = retained();
+        for (SimNode node : core) {
+            RunningNode running = node.node();
+            if (running != null) {
+                retained.bounded(node.name(), running.metrics());
+            }
+        }
+    }
+
+    private NothingRetained retained() {
+        long probes = fresh.stream().filter(probe -> !probe.reached()).count();
+        // the node is a caller as well: it opens sessions, and keeps the catalogue
+        long calls = CALLS_MAX * (load.clients() + probes + 1);
+        return new NothingRetained(calls, calls * CALL_BYTES);
     }
 
     /** Rises with everything that somebody wants. */
@@ -203,7 +232,7 @@ final class Aftermath {
         Set<Long> working = new TreeSet<>();
         core.forEach(node -> working.add(node.key()));
         for (SimNode node : core) {
-            retained.idle(node.name(), running(node).metrics());
+            retained().idle(node.name(), running(node).metrics());
             for (int group = 0; group < groups.size(); group++) {
                 world.groups().get(group).checkers().resting(node.view(group), working);
             }

@@ -7,6 +7,8 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Write;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * What one node has asked its storage to keep, and how much of that is durable: two logs and two hard states, the
@@ -31,6 +33,8 @@ public final class Journal {
     private final Ledger committed;
     // what was durable before somebody put other files there; the node may have told of it
     private Ledger lost = new Ledger();
+    // hashes of what was durable until a leader had it cut off or replaced by a snapshot
+    private final Set<Long> givenUp = new HashSet<>();
     private long cuts;
 
     /**
@@ -158,12 +162,29 @@ public final class Journal {
         switch (change.kind) {
             case ADD -> durable.add(change.value, change.hash);
             case CUT -> {
+                giveUp(change.value);
                 durable.truncate(change.value);
                 cuts++;
             }
             case HARDEN -> durableState = change.state;
-            case START -> durable.startAt(new EntryId(change.value, change.hash), committed);
+            case START -> {
+                if (durable.termAt(change.value) != change.hash) {
+                    giveUp(durable.base() + 1);
+                }
+                durable.startAt(new EntryId(change.value, change.hash), committed);
+            }
         }
+    }
+
+    private void giveUp(long from) {
+        for (long index = from; index <= durable.last(); index++) {
+            givenUp.add(durable.hashAt(index));
+        }
+    }
+
+    /** Whether this disk held the entries of another log until a leader put others in their place. */
+    boolean gaveUp(Ledger other, long index) {
+        return givenUp.contains(other.hashAt(index));
     }
 
     /**

@@ -27,9 +27,10 @@ final class TransferToComplete implements Checker {
         Ledger log = leader.journal().issued();
         for (NodeView node : nodes) {
             // a later leader may have cut what it had acknowledged, and it will not listen to this one
-            boolean later = node.journal().durableState().term() > now.term();
+            boolean cut = node.journal().durableState().term() > now.term()
+                    && node.journal().gaveUp(log, now.last().index());
             if (node.key() == now.to()
-                    && !later
+                    && !cut
                     && !node.journal().held(log, now.last().index())) {
                 throw new InvariantViolation(
                         id(),

@@ -124,6 +124,9 @@ class MembershipCheckersTest {
         nodes.addAll(List.of(leader, complete, behind));
         leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
         breaks("E4", () -> leader.says(new Message.TimeoutNow(GROUP, 1, 3, 1, new EntryId(2, 1))));
+        // a later term alone is no excuse
+        nodes.set(2, new Actor(checkers, 3, 3).appends(1, true).saves(2, 0, true));
+        breaks("E4", () -> leader.says(new Message.TimeoutNow(GROUP, 1, 3, 1, new EntryId(2, 1))));
         complete.saves(2, 0, true).cuts(2).appends(2, true);
         leader.says(new Message.TimeoutNow(GROUP, 1, 2, 1, new EntryId(2, 1)));
     }
