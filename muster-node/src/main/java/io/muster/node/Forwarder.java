@@ -362,7 +362,8 @@ final class Forwarder {
                 || call.refusal instanceof NotLeaderException;
         if (leaderless && diskSaid != null && call.order <= diskSaidTo) {
             // full disks pass the leadership round, which explains nothing to whoever gives up meanwhile
-            call.refusal = Refusals.again(diskSaid, "while this call waited: ", call.id, election);
+            call.refusal =
+                    Refusals.again(diskSaid, "no leader was reached in the end, and before that: ", call.id, election);
         }
     }
 
