@@ -341,7 +341,8 @@ public final class ConfigKeys {
     public static final Key HEALTH_MAX_LAG = duration(
             "muster.health.max-lag",
             Default.of("1s"),
-            "How long the state may be behind the leader's commits for `caught-up`.");
+            "How long the state may be behind the leader's commits for `caught-up`. A node that was cut off or"
+                    + " paused must first apply all that it has missed.");
 
     /** {@code muster.health.stuck-after}. */
     public static final Key HEALTH_STUCK_AFTER = duration(

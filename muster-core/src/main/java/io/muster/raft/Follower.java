@@ -241,6 +241,15 @@ final class Follower implements Part {
     }
 
     @Override
+    public Part onStoodStill(long since) {
+        if (state.rests()) {
+            // its node could not have noticed that the silence has ended
+            wake(since);
+        }
+        return this;
+    }
+
+    @Override
     public void onDisturbed(long by) {
         // whoever asks for a vote does not lead any more
         wake(by == state.leader ? state.leaderContact : state.now());

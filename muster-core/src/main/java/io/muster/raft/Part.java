@@ -68,7 +68,7 @@ sealed interface Part permits Follower, Candidate, Leader {
     /** The node of a peer has fallen silent, or speaks again. */
     void onSilent(long peer, boolean silent);
 
-    /** The node had no turn since a tick, and heard nobody. Whoever leads no silent group notices that anyway. */
+    /** The node had no turn since a tick, and heard nobody. A group that is not silent notices that anyway. */
     default Part onStoodStill(long since) {
         return this;
     }

@@ -212,7 +212,9 @@ final class GroupDriver {
     /** This node has had no turn since a tick. What it reads first has lain in its sockets for as long. */
     void stoodStill(long since) {
         step(new Input.StoodStill(since));
-        lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+        if (!status().membership().electorate().isOnly(wiring.node().self())) {
+            lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+        }
     }
 
     void callsConnected(long peer) {
@@ -443,9 +445,9 @@ final class GroupDriver {
                     wiring.name(), ledTerm, wiring.node().config().node().id()));
         }
         long applied = wiring.state().applied();
-        lag.heard(status.quorumContact(), status.leaderCommit());
-        Lag.Seen behind =
-                lag.look(applied, status.leaderCommit(), wiring.state().term() == status.term(), now);
+        boolean current = wiring.state().term() == status.term();
+        lag.heard(status.quorumContact(), status.leaderCommit(), current);
+        Lag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
         boolean recovered = applied >= wiring.restored().hardState().commit();
         applying = status.backlog().applying();
         List<ClusterEvent> told = news.since(status);

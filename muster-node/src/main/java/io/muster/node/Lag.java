@@ -39,9 +39,9 @@ final class Lag {
         awayUntil = Math.max(awayUntil, untilTick);
     }
 
-    /** A leader was heard last in a tick, and had committed up to an index. */
-    void heard(long tick, long committed) {
-        if (awayUntil != IN_TOUCH && tick > awayUntil) {
+    /** A leader was heard last in a tick, and had committed up to an index; {@code current} as for {@link #look}. */
+    void heard(long tick, long committed, boolean current) {
+        if (awayUntil != IN_TOUCH && tick > awayUntil && current) {
             awayUntil = IN_TOUCH;
             owed = Math.max(owed, committed);
         }

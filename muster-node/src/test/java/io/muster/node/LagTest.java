@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.node.Lag.Seen;
@@ -36,6 +37,20 @@ class LagTest {
         lag.look(5, 20, true, 10);
         assertEquals(10, lag.look(5, 0, false, 500).since());
         assertEquals(10, lag.look(6, 21, false, 600).since());
+    }
+
+    @Test
+    void whoeverWasAwayOwesWhatALeaderHasCommittedSinceWhoKnowsIt() {
+        assertTrue(lag.look(5, 5, true, 1).caughtUp());
+        lag.away(100);
+        lag.heard(100, 5, true);
+        assertFalse(lag.look(5, 5, true, 2).caughtUp(), "that may have lain in a socket");
+        lag.heard(101, 5, false);
+        assertFalse(lag.look(5, 5, false, 3).caughtUp(), "a new leader tells what it knew before");
+        lag.heard(102, 20, true);
+        assertFalse(lag.look(19, 20, true, 4).caughtUp());
+        lag.heard(103, 30, true);
+        assertTrue(lag.look(20, 30, true, 5).caughtUp());
     }
 
     @Test

@@ -68,6 +68,17 @@ class ReadinessScenarioTest {
     }
 
     @Test
+    void notWhenItsGroupWasSilentBeforeThePause() {
+        cluster.run(5_000);
+        leaveBehind();
+        behind.pause(60_000_000);
+        cluster.drop(message -> behind.still() && message.to() == behind.key());
+        writeAndWait();
+        behind.resume();
+        demandNotReadyUntilItHasAll();
+    }
+
+    @Test
     void notWhenItGoesOnAfterAPause() {
         leaveBehind();
         behind.pause(60_000_000);
