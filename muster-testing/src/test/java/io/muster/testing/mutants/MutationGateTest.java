@@ -76,7 +76,7 @@ class MutationGateTest {
      * Numbers of the catalogue of mutants: 76 that anybody could write, then the bugs that Muster itself once had, then
      * those of rules that came later.
      */
-    private static final int CATALOGUE = 173;
+    private static final int CATALOGUE = 175;
 
     @Test
     void everyMutantOfTheCatalogueIsHuntedOrWaitsForItsFeature() throws IOException {
