@@ -82,6 +82,14 @@ class ForwarderTest {
         assertEquals(10, call.future.join().index());
     }
 
+    /** A future that nobody waits for shows its outcome a moment after it is settled, by another thread. */
+    private static Throwable failureOf(WriteCall call) {
+        assertTrue(call.settled());
+        return assertInstanceOf(
+                MusterException.class,
+                assertThrows(CompletionException.class, call.future::join).getCause());
+    }
+
     private static Call.Reply full(long token) {
         return refusal(token, new OverloadedException("proposals of the leader", Duration.ofMillis(100), null));
     }
@@ -191,10 +199,10 @@ class ForwarderTest {
         calls.tick(DEADLINE / 2);
         calls.arrive(later, DEADLINE / 2);
         calls.tick(DEADLINE);
-        assertInstanceOf(StorageException.class, first.future.exceptionNow());
-        StorageException told = assertInstanceOf(StorageException.class, behind.future.exceptionNow());
+        assertInstanceOf(StorageException.class, failureOf(first));
+        StorageException told = assertInstanceOf(StorageException.class, failureOf(behind));
         assertEquals(behind.id, told.commandId().orElseThrow());
-        assertInstanceOf(NoQuorumException.class, later.future.exceptionNow());
+        assertInstanceOf(NoQuorumException.class, failureOf(later));
     }
 
     /** A release may take long, and what is new in it is refused until its end. */
