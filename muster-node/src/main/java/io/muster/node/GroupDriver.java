@@ -200,7 +200,7 @@ final class GroupDriver {
         // whoever stops has just handed over, and would refuse all writes
         boolean late = message instanceof Message.TimeoutNow && wiring.node().stopping();
         if (!late && recognition.hears(message)) {
-            step(new Input.Received(message));
+            step(new Input.Received(lag.doubted(message, outlets.tick())));
         }
     }
 
@@ -214,6 +214,7 @@ final class GroupDriver {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(wiring.node().self())) {
             lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+            snapshot = snapshot.heardUntil(since);
         }
     }
 

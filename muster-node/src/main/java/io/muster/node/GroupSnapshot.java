@@ -13,4 +13,9 @@ import io.muster.raft.Status;
  * @param quorumContact tick of the last proof that a leader of any term has a quorum; negative if there was none
  */
 record GroupSnapshot(
-        Status status, long leadingTerm, boolean recovered, Lag.Seen lag, int proposals, long quorumContact) {}
+        Status status, long leadingTerm, boolean recovered, Lag.Seen lag, int proposals, long quorumContact) {
+    /** The same of a node that has heard nobody after a tick, whatever the silence of its group had promised. */
+    GroupSnapshot heardUntil(long tick) {
+        return new GroupSnapshot(status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick));
+    }
+}

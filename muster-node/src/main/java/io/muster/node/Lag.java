@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.duty.ConfinedTo;
+import io.muster.raft.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -37,6 +38,26 @@ final class Lag {
     /** Nothing that is heard up to a tick tells how much was committed meanwhile, or how long ago. */
     void away(long untilTick) {
         awayUntil = Math.max(awayUntil, untilTick);
+    }
+
+    /**
+     * A message as far as it may be believed at a tick. A call to rest that has lain in a socket is not followed:
+     * resting counts as being in touch, and the heartbeat that tells what was missed would not be asked for.
+     */
+    Message doubted(Message message, long tick) {
+        if (tick > awayUntil || !(message instanceof Message.Heartbeat beat)) {
+            return message;
+        }
+        return new Message.Heartbeat(
+                beat.group(),
+                beat.from(),
+                beat.to(),
+                beat.term(),
+                beat.round(),
+                beat.commit(),
+                beat.sent(),
+                beat.binding(),
+                false);
     }
 
     /** A leader was heard last in a tick, and had committed up to an index; {@code current} as for {@link #look}. */

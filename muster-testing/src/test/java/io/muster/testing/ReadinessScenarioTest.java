@@ -78,6 +78,54 @@ class ReadinessScenarioTest {
         demandNotReadyUntilItHasAll();
     }
 
+    /** The heartbeat that asks it to rest lies in its socket, and is the first thing that it will read. */
+    private void pauseAsTheGroupFallsSilent() {
+        // a voter would campaign when it goes on, and forget by that what it needs to rest
+        leader.call(running -> {
+            running.administration().demote(behind.name(), Duration.ofSeconds(1));
+            return true;
+        });
+        cluster.await("it to be ready", 1_000, this::ready);
+        cluster.drop(message -> {
+            if (message instanceof Message.Heartbeat beat && beat.resting() && beat.to() == behind.key()) {
+                behind.pause(60_000_000);
+            }
+            return false;
+        });
+        cluster.await("the call to rest", 5_000, behind::still);
+        cluster.run(2_000);
+        cluster.world().network().clearFilters();
+    }
+
+    @Test
+    void notWhenItsGroupFellSilentDuringThePause() {
+        pauseAsTheGroupFallsSilent();
+        cluster.drop(message -> message.to() == behind.key() && (behind.still() || message instanceof Message.Append));
+        writeAndWait();
+        behind.resume();
+        demandNotReadyUntilItHasAll();
+    }
+
+    @Test
+    void butSoonIfItHasMissedNothing() {
+        pauseAsTheGroupFallsSilent();
+        behind.resume();
+        cluster.await("it to be ready", 1_000, this::ready);
+    }
+
+    @Test
+    void aSilenceBeforeThePauseProvesNoQuorumAfterIt() {
+        cluster.run(5_000);
+        behind.pause(60_000_000);
+        cluster.isolate(behind);
+        writeAndWait();
+        behind.resume();
+        cluster.run(50);
+        String reason = String.valueOf(
+                Objects.requireNonNull(behind.node()).status("default").reason());
+        assertTrue(reason.startsWith("MUSTER-0102 "), reason);
+    }
+
     @Test
     void notWhenItGoesOnAfterAPause() {
         leaveBehind();
