@@ -422,7 +422,7 @@ final class Link implements Ready {
 
     private long stayUp() {
         LinkTiming timing = table.config.timing();
-        long idleAt = heardAt + timing.election().toNanos();
+        long idleAt = table.listeningSince(heardAt) + timing.election().toNanos();
         boolean idle = !paused && table.now - idleAt >= 0;
         if (idle || (arriving > 0 && table.now - wholeBy >= 0)) {
             String text =
@@ -440,7 +440,6 @@ final class Link implements Ready {
     }
 
     void forgive() {
-        heardAt = table.now;
         arriving = 0; // counts anew from its next bytes on
     }
 

@@ -28,12 +28,15 @@ final class LinkTable {
     /** When the next timer is due; may be too early, never too late. */
     private long wakeAt;
 
+    private long forgivenAt;
+
     LinkTable(TransportConfig config, TransportStats stats, long now) {
         this.config = config;
         this.stats = stats;
         this.limits = config.bounds().frames();
         this.memory = new MemoryBudget(Math.max(FrameLimits.FRAME_BYTES_MAX, limits.frameBytes()));
         this.now = now;
+        this.forgivenAt = now;
         this.wakeAt = now + FAR_NANOS;
     }
 
@@ -130,9 +133,15 @@ final class LinkTable {
 
     /** After this node itself has been stopped for a while: what it did not hear is not the fault of its peers. */
     void forgive() {
+        forgivenAt = now;
         for (Link link : links) {
             link.forgive();
         }
+    }
+
+    /** Since when this node has listened in vain to somebody whom it has heard last at a time. */
+    long listeningSince(long heardAt) {
+        return forgivenAt - heardAt > 0 ? forgivenAt : heardAt;
     }
 
     /** A link waits for memory, or does so no more. */

@@ -186,16 +186,22 @@ public final class NioTransport implements Transport {
         }
         sleeping.set(false);
         woken = false;
-        setTime(Math.max(0, nanos));
+        if (setTime(Math.max(0, nanos))) {
+            // what has come meanwhile is read before anybody is taken for silent
+            selector.selectNow();
+        }
     }
 
-    /** Takes the time; if more has passed than was meant to, this process was stopped or busy and heard nobody. */
-    private void setTime(long meant) {
+    /** Takes the time; true if more has passed than was meant to: this process was stopped or busy. */
+    private boolean setTime(long meant) {
         long before = table.now;
         table.now = nanoClock.getAsLong();
-        if (table.now - before - meant > table.config.timing().election().toNanos() / 2) {
+        boolean stalled =
+                table.now - before - meant > table.config.timing().election().toNanos() / 2;
+        if (stalled) {
             table.forgive();
         }
+        return stalled;
     }
 
     private void runTimers() {
