@@ -105,11 +105,9 @@ class WitnessTest extends WithCluster {
         Await.until("the other one leads", () -> other.leadingTerm() > 0);
         assertEquals(50, other.read().size());
         assertEquals(51, other.write("more"));
-        assertTrue(
-                events.stream()
-                        .anyMatch(event -> event instanceof ClusterEvent.LeaderElected elected
-                                && elected.node().equals("n3")),
-                "the witness was needed");
+        Await.until("the witness was needed", () -> events.stream()
+                .anyMatch(event -> event instanceof ClusterEvent.LeaderElected elected
+                        && elected.node().equals("n3")));
         assertTrue(events.stream().noneMatch(event -> event instanceof ClusterEvent.LeadershipAcquired), "as a leader");
     }
 
