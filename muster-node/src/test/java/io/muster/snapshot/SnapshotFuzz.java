@@ -117,6 +117,8 @@ public final class SnapshotFuzz {
             assertArrayEquals(WHOLE, Snapshots.read(store, 1, MARK));
         } catch (SnapshotDamagedException e) {
             assertEquals(List.of(), disk.list("snap"), "a forged chunk: all of it is fetched anew");
+            int differsAt = Arrays.mismatch(file, rewritten(chunks(), MARK, WHOLE));
+            assertTrue(differsAt >= 0 && differsAt < file.length, "a true beginning was taken for damage");
         }
     }
 
