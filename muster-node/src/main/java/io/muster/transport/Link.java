@@ -440,6 +440,7 @@ final class Link implements Ready {
     }
 
     void forgive() {
+        heardAt = table.forgiven(heardAt);
         arriving = 0; // counts anew from its next bytes on
     }
 

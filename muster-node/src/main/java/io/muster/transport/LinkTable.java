@@ -36,7 +36,7 @@ final class LinkTable {
         this.limits = config.bounds().frames();
         this.memory = new MemoryBudget(Math.max(FrameLimits.FRAME_BYTES_MAX, limits.frameBytes()));
         this.now = now;
-        this.forgivenAt = now;
+        this.forgivenAt = now - 1;
         this.wakeAt = now + FAR_NANOS;
     }
 
@@ -133,10 +133,18 @@ final class LinkTable {
 
     /** After this node itself has been stopped for a while: what it did not hear is not the fault of its peers. */
     void forgive() {
-        forgivenAt = now;
         for (Link link : links) {
             link.forgive();
         }
+        forgivenAt = now;
+    }
+
+    /**
+     * When a peer counts as heard after a stall of this node. Now, since it may have stalled with it on one host; but
+     * only once until it speaks again, or a node that keeps stalling would never miss anybody.
+     */
+    long forgiven(long heardAt) {
+        return heardAt - forgivenAt > 0 ? now : heardAt;
     }
 
     /** Since when this node has listened in vain to somebody whom it has heard last at a time. */

@@ -165,13 +165,17 @@ class NioTransportTest {
 
     /** A silent group has nothing else to go by: a node that stalled again and again stayed ready without anybody. */
     @Test
-    void ownPauseIsNoSignOfLifeOfAPeer() {
+    void ownPausesExcuseASilentPeerOnce() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
         try (Stranger n2 = Stranger.join(n1, Stranger.hello("n2", Hello.CONTROL, 1))) {
             wired.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
             wired.pass(Duration.ofMinutes(1));
             wired.until(() -> n2.heard(FrameKind.PING), "a ping");
+            assertTrue(n1.transport.silenceNanos(NodeKey.of("n2"))
+                    < Duration.ofMinutes(1).toNanos());
+            wired.pass(Duration.ofMinutes(1));
+            wired.turns(3);
             assertTrue(n1.transport.connected(NodeKey.of("n2")));
             assertTrue(n1.transport.silenceNanos(NodeKey.of("n2"))
                     >= Duration.ofMinutes(1).toNanos());
