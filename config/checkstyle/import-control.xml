@@ -141,6 +141,8 @@
     <disallow pkg="io.muster.example"/>
     <allow pkg="io.muster"/>
     <allow pkg="org.junit.jupiter.api"/>
+    <!-- Part of that API: how a test says that it is skipped. -->
+    <allow class="org.opentest4j.TestAbortedException"/>
     <!-- Boots the containers of @MusterTest through their standard API. -->
     <subpackage name="host">
       <allow pkg="jakarta.enterprise"/>
