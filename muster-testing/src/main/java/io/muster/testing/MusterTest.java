@@ -31,6 +31,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>With {@code @RepeatedTest(100)} instead of {@code @Test} each repetition has the next seed. A failure names its
  * seed; {@code -Dmuster.sim.seed=48} repeats that one.
  *
+ * <p>A test that fails after faults is run again with some of them left out, to tell which ones it needs: on new
+ * instances of its class, with its {@code @BeforeEach} and {@code @AfterEach} methods, on another thread, for 60
+ * seconds at most. {@code -Dmuster.sim.minimise=0} turns that off, for tests that change something outside of the
+ * cluster.
+ *
  * <p>Needs a CDI container for Java SE and a MicroProfile Config on the class path, such as Weld SE and SmallRye
  * Config, or Helidon MP, which brings both; its HTTP server does not start.
  */

@@ -7,6 +7,8 @@ import io.muster.testing.host.Beans;
 import io.muster.testing.host.Machine;
 import io.muster.testing.host.Settings;
 import io.muster.testing.host.Witness;
+import io.muster.testing.nemesis.Fault;
+import io.muster.testing.nemesis.Schedule;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
@@ -48,19 +50,24 @@ public final class Sim implements AutoCloseable {
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 60);
     private static final int NODES_MAX = 9;
 
+    private final Replay replay;
+    private final Schedule schedule;
     private final SimWorld world;
     private final Witness witness = new Witness();
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
 
-    private Sim(long seed, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
+    private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalArgumentException(nodes + " nodes: a cluster of a test has 1 to " + NODES_MAX);
         }
-        world = new SimWorld(seed, SimOptions.THREE_NODES.withNodes(nodes).withGroups(0), (node, group) -> {
-            throw new IllegalStateException("only applications start nodes here");
-        });
+        this.replay = replay;
+        schedule = replay.schedule();
+        world = new SimWorld(
+                replay.seed(), SimOptions.THREE_NODES.withNodes(nodes).withGroups(0), (node, group) -> {
+                    throw new IllegalStateException("only applications start nodes here");
+                });
         this.command = command;
         this.settings = Settings.ofTest(config);
         for (SimNode node : world.nodes()) {
@@ -78,7 +85,7 @@ public final class Sim implements AutoCloseable {
      */
     public static Sim open(long seed, int nodes, Class<?>... beans) {
         return open(
-                Long.getLong("muster.sim.seed", seed),
+                Replay.asked(Long.getLong("muster.sim.seed", seed)),
                 nodes,
                 Beans.named(List.of(beans)),
                 Map.of(),
@@ -86,8 +93,8 @@ public final class Sim implements AutoCloseable {
     }
 
     /** The same with the line that runs the test again. */
-    static Sim open(long seed, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
-        Sim sim = new Sim(seed, nodes, beans, config, command);
+    static Sim open(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
+        Sim sim = new Sim(replay, nodes, beans, config, command);
         try {
             sim.machines.values().forEach(Machine::boot);
             return sim;
@@ -170,7 +177,7 @@ public final class Sim implements AutoCloseable {
      * @param node such as {@code n1}
      */
     public void crash(String node) {
-        machine(node).crash();
+        fault("crash " + node, machine(node)::crash);
     }
 
     /**
@@ -180,17 +187,31 @@ public final class Sim implements AutoCloseable {
      */
     public void restart(String node) {
         Machine machine = machine(node);
+        // taken in any case: the faults after it keep their numbers when the crash before it is left out
+        int number = schedule.next();
+        if (!machine.node().running() || schedule.admits(world, number, "restart " + node)) {
+            boot(machine);
+        }
+    }
+
+    private void boot(Machine machine) {
         guarded(() -> {
             machine.close();
             machine.boot();
         });
     }
 
+    private void fault(String what, Runnable harm) {
+        if (schedule.admits(world, schedule.next(), what)) {
+            harm.run();
+        }
+    }
+
     /** Starts the applications of all nodes that do not run. */
     public void restartAll() {
         for (Machine machine : machines.values()) {
             if (!machine.node().running()) {
-                restart(machine.node().name());
+                boot(machine);
             }
         }
     }
@@ -215,6 +236,10 @@ public final class Sim implements AutoCloseable {
         for (String node : side) {
             inside.add(machine(node).node().index());
         }
+        fault("partition " + String.join(" ", side), () -> cutOff(inside));
+    }
+
+    private void cutOff(List<Integer> inside) {
         for (int one : inside) {
             for (int other = 0; other < world.nodes().size(); other++) {
                 if (!inside.contains(other)) {
@@ -233,7 +258,9 @@ public final class Sim implements AutoCloseable {
      * @param to the node that hears nothing of it
      */
     public void cut(String from, String to) {
-        world.network().cut(machine(from).node().index(), machine(to).node().index());
+        int sender = machine(from).node().index();
+        int receiver = machine(to).node().index();
+        fault("cut " + from + " to " + to, () -> world.network().cut(sender, receiver));
     }
 
     /**
@@ -244,7 +271,8 @@ public final class Sim implements AutoCloseable {
      * @param time how long, from now on
      */
     public void pause(String node, Duration time) {
-        machine(node).node().pause(micros(time));
+        SimNode paused = machine(node).node();
+        fault("pause " + node + " for " + time.toMillis() + " ms", () -> paused.pause(micros(time)));
     }
 
     /** Mends the network. Nodes that have crashed stay down. */
@@ -304,6 +332,7 @@ public final class Sim implements AutoCloseable {
     }
 
     private void await(String what, BooleanSupplier reached) {
+        world.scheduler().demandTimeLeft();
         Duration end = now().plus(PATIENCE);
         while (!reached.getAsBoolean()) {
             if (now().compareTo(end) >= 0) {
@@ -359,6 +388,20 @@ public final class Sim implements AutoCloseable {
         check();
     }
 
+    /** Whatever waits beyond a virtual time fails. */
+    void endAt(Duration time) {
+        world.scheduler().endAt(micros(time));
+    }
+
+    Replay replay() {
+        return replay;
+    }
+
+    /** What was done to the cluster so far. */
+    List<Fault> faults() {
+        return schedule.fired();
+    }
+
     /** Fails if replicas have differed, also if the call that showed it has swallowed its failure. */
     void check() {
         InvariantViolation found = witness.disagreement();
@@ -388,7 +431,7 @@ public final class Sim implements AutoCloseable {
     /** What, when, how to see it again, and what happened last. */
     String report(String what) {
         return what + "\nseed " + world.seed() + " after " + now().toMillis() + " ms of virtual time; repeat it with\n"
-                + command.get() + " -Dmuster.sim.seed=" + world.seed() + "\n"
+                + command.get() + " " + replay.properties() + "\n" + schedule + "\n"
                 + world.trace().columns(EVENTS_SHOWN);
     }
 

@@ -1,8 +1,10 @@
 package io.muster.testing;
 
 import io.muster.testing.host.Beans;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,15 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.opentest4j.TestAbortedException;
 
 /** What {@link MusterTest} does: a cluster before each test, its parameters, and where it is after a failure. */
 final class SimExtension
         implements BeforeEachCallback,
                 AfterEachCallback,
+                InvocationInterceptor,
                 ParameterResolver,
                 TestExecutionExceptionHandler,
                 LifecycleMethodExecutionExceptionHandler {
@@ -29,13 +35,18 @@ final class SimExtension
 
     @Override
     public void beforeEach(ExtensionContext context) {
+        context.getStore(HERE).put(Rerun.class, new Rerun(context));
+        long seed = seed(annotation(context.getRequiredTestClass()), context);
+        context.getStore(HERE).put(Sim.class, open(Replay.asked(seed), context));
+    }
+
+    private static Sim open(Replay replay, ExtensionContext context) {
         MusterTest wanted = annotation(context.getRequiredTestClass());
         Beans beans = wanted.beans().length > 0
                 ? Beans.named(List.<Class<?>>of(wanted.beans()))
                 : Beans.of(context.getRequiredTestClass(), OnNode.class);
         String again = TestCommand.of(context.getRequiredTestClass(), context.getRequiredTestMethod());
-        Sim sim = Sim.open(seed(wanted, context), wanted.nodes(), beans, config(wanted.config()), () -> again);
-        context.getStore(HERE).put(Sim.class, sim);
+        return Sim.open(replay, wanted.nodes(), beans, config(wanted.config()), () -> again);
     }
 
     /** On the class, one that it extends, or one around it. */
@@ -73,6 +84,43 @@ final class SimExtension
 
     private static @Nullable Sim sim(ExtensionContext context) {
         return context.getStore(HERE).get(Sim.class, Sim.class);
+    }
+
+    private static Rerun rerun(ExtensionContext context) {
+        // JUnit calls the methods after a test also if it never got to beforeEach
+        return Objects.requireNonNullElse(context.getStore(HERE).get(Rerun.class, Rerun.class), new Rerun(context));
+    }
+
+    @Override
+    public void interceptBeforeEachMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        rerun(context).step(call);
+        invocation.proceed();
+    }
+
+    @Override
+    public void interceptTestMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        rerun(context).step(call);
+        invocation.proceed();
+    }
+
+    @Override
+    public void interceptTestTemplateMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        rerun(context).step(call);
+        invocation.proceed();
+    }
+
+    @Override
+    public void interceptAfterEachMethod(
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        rerun(context).cleanup(call);
+        invocation.proceed();
     }
 
     @Override
@@ -116,12 +164,33 @@ final class SimExtension
     @Override
     public void afterEach(ExtensionContext context) {
         Sim sim = sim(context);
-        if (sim != null) {
-            try (sim) {
-                if (context.getExecutionException().isEmpty()) {
-                    sim.finish();
-                }
+        if (sim == null) {
+            return;
+        }
+        try (sim) {
+            if (context.getExecutionException().isEmpty()) {
+                sim.finish();
             }
+        } catch (SimFailure late) {
+            minimise(context, sim, late);
+            throw late;
+        }
+        context.getExecutionException().ifPresent(failure -> minimise(context, sim, failure));
+    }
+
+    private static void minimise(ExtensionContext context, Sim sim, Throwable failure) {
+        ExtensionContext.Store searched = context.getParent().orElseThrow().getStore(HERE);
+        Method test = context.getRequiredTestMethod();
+        boolean wanted =
+                sim.replay().isWhole() && Minimiser.Budget.DEFAULT.time().isPositive();
+        boolean skipped = failure instanceof TestAbortedException;
+        // once for each method: a hundred repetitions that fail alike must not take a hundred budgets
+        if (wanted && !skipped && !sim.faults().isEmpty() && searched.get(test) == null) {
+            searched.put(test, true);
+            String found = new FaultSearch(rerun(context), part -> open(part, context), sim, failure).report();
+            AssertionError note = new AssertionError(found);
+            note.setStackTrace(new StackTraceElement[0]);
+            failure.addSuppressed(note);
         }
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmRun {
     private static final long LATEST_START = 5_000_000;
     private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 150);
-    private static final int FAULTS_SHOWN = 40;
+
     /** How many of the clusters with more than two nodes change their members. */
     private static final int CHURN_PERCENT = 65;
     /** One of so many clusters with more than two nodes has a witness. */
@@ -286,13 +286,7 @@ public final class SwarmRun {
      */
     String story() {
         List<String> lines = new ArrayList<>(facts().lines().skip(1).toList());
-        List<Fault> faults = faults();
-        boolean all = faults.size() <= FAULTS_SHOWN;
-        lines.add("faults: " + faults.size() + (all ? "" : ", of which the last are"));
-        faults.stream()
-                .skip(all ? 0 : faults.size() - FAULTS_SHOWN)
-                .map(Fault::toString)
-                .forEach(lines::add);
+        lines.add(schedule.toString());
         world.nodes().forEach(node -> lines.add(world.trace().named(node.toString())));
         lines.add(world.network().toString());
         lines.add(world.trace().columns(EVENTS_SHOWN));

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * number and its share of randomness all the same, so that the others stay what they are.
  */
 public final class Schedule {
+    private static final int SHOWN = 40;
+
     private final @Nullable Set<Integer> kept;
     private final List<Fault> fired = new ArrayList<>();
     private int numbers;
@@ -83,6 +85,18 @@ public final class Schedule {
         return true;
     }
 
+    /**
+     * Notes a fault that the caller is about to do, unless it is left out.
+     *
+     * @param world where it happens
+     * @param number from {@link #next}
+     * @param what all that a report is to say of it
+     * @return whether it is to happen
+     */
+    public boolean admits(SimWorld world, int number, String what) {
+        return fire(world, number, what, () -> {});
+    }
+
     private static String text(Map<String, List<Object>> done) {
         List<String> parts = new ArrayList<>();
         done.forEach((who, what) -> parts.add(
@@ -102,5 +116,15 @@ public final class Schedule {
      */
     public List<Fault> fired() {
         return List.copyOf(fired);
+    }
+
+    /** How many faults have happened, and the last of them, a line each. */
+    @Override
+    public String toString() {
+        int hidden = Math.max(0, fired.size() - SHOWN);
+        StringBuilder text =
+                new StringBuilder("faults: " + fired.size() + (hidden == 0 ? "" : ", of which the last are"));
+        fired.stream().skip(hidden).forEach(fault -> text.append('\n').append(fault));
+        return text.toString();
     }
 }

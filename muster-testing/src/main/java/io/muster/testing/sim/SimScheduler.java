@@ -15,6 +15,7 @@ public final class SimScheduler implements InstantSource {
     private final Agenda events = new Agenda();
     private final SplittableRandom random;
     private long now;
+    private long end = Long.MAX_VALUE;
     private long ran;
     private @Nullable RuntimeException broken;
     private boolean inEvent;
@@ -71,6 +72,22 @@ public final class SimScheduler implements InstantSource {
         at(now + micros, action);
     }
 
+    /**
+     * Sets an end to time: whoever waits after it gets an {@link AssertionError}. No event is changed by that.
+     *
+     * @param time in microseconds
+     */
+    public void endAt(long time) {
+        end = time;
+    }
+
+    /** Fails if an end was set, and it has passed or the thread was interrupted. */
+    public void demandTimeLeft() {
+        if (end != Long.MAX_VALUE && (now > end || Thread.currentThread().isInterrupted())) {
+            throw new AssertionError("the time of this simulation is over");
+        }
+    }
+
     /** Runs a check; what it throws ends the simulation after the present event. */
     void guarded(Runnable check) {
         try {
@@ -101,6 +118,7 @@ public final class SimScheduler implements InstantSource {
         if (inEvent) {
             throw new IllegalStateException("an event must not wait: time passes only between events");
         }
+        demandTimeLeft();
         if (events.isEmpty() || events.firstTime() > until) {
             now = Math.max(now, until);
             return false;

@@ -1,0 +1,127 @@
+package io.muster.testing;
+
+import io.muster.raft.InvariantViolation;
+import io.muster.testing.nemesis.Fault;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the faults that a failed {@link MusterTest} needs to fail, as {@link Minimiser} does for the swarm. */
+final class FaultSearch {
+    /** Virtual time that a run may take beyond the failed one: it may wait for a fault that is left out. */
+    private static final Duration OVERTIME = Duration.ofMinutes(2);
+
+    /** Real time in which a run that was given up may close its containers. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    /** A run that has failed as the test did: the numbers of its faults, and its report. */
+    private record Repeated(List<Integer> faults, String report) {}
+
+    private final Rerun test;
+    private final Function<Replay, Sim> clusters;
+    private final Sim whole;
+    private final String symptom;
+    private final Minimiser.Budget budget = Minimiser.Budget.DEFAULT;
+    private final long deadline = System.nanoTime() + budget.time().toNanos();
+    private @Nullable Repeated best;
+    private String obstacle = "run again, the test has not failed in the same way. Something in it does not come from"
+            + " the seed: real time, chance, static fields, or what another extension provides";
+    private int runs;
+
+    /**
+     * Nothing was tried yet.
+     *
+     * @param clusters starts a cluster like that of the test
+     * @param whole the cluster on which it has failed, closed
+     */
+    FaultSearch(Rerun test, Function<Replay, Sim> clusters, Sim whole, Throwable failure) {
+        this.test = test;
+        this.clusters = clusters;
+        this.whole = whole;
+        this.symptom = symptomOf(failure);
+    }
+
+    /** What makes two failures the same: the invariant, or else what was thrown and in which line of the test. */
+    private String symptomOf(Throwable failure) {
+        Throwable what = failure instanceof SimFailure && failure.getCause() != null ? failure.getCause() : failure;
+        if (what instanceof InvariantViolation violation) {
+            return violation.name();
+        }
+        // the text of an assertion tells what was found; that of an exception has ids and times, which faults change
+        String text = what instanceof AssertionError
+                ? what.toString()
+                : what.getClass().getName();
+        // without a report that it may quote
+        return text.replaceFirst("(?s)\nseed .*", "")
+                + Arrays.stream(what.getStackTrace()).filter(test::has).toList();
+    }
+
+    /** Searches, and tells what has come of it. */
+    String report() {
+        Ddmin.End end =
+                Ddmin.search(numbers(whole), this::mattering, this::mayGoOn).end();
+        Repeated least = best;
+        if (least == null) {
+            return "not minimised: " + (mayGoOn() ? obstacle : "no run has ended in time");
+        }
+        String verdict;
+        if (least.faults.isEmpty()) {
+            verdict =
+                    "it needs none, unless it asserts what a fault causes, or static fields or its arguments have kept"
+                            + " something of the first run";
+        } else if (end == Ddmin.End.MINIMAL && mayGoOn()) {
+            verdict = "none of them can be left out";
+        } else {
+            verdict = "the budget was used up, it may be smaller still";
+        }
+        return "minimised to " + least.faults.size() + " of " + whole.faults().size() + " faults, by " + runs
+                + " runs: " + verdict + least.report;
+    }
+
+    private static List<Integer> numbers(Sim sim) {
+        return sim.faults().stream().map(Fault::number).toList();
+    }
+
+    private boolean mayGoOn() {
+        return runs < budget.runs()
+                && deadline - System.nanoTime() > 0
+                && !Thread.currentThread().isInterrupted();
+    }
+
+    /** On a thread of its own, which can be left behind: without one of its faults a test may never end. */
+    private Optional<List<Integer>> mattering(List<Integer> part) {
+        runs++;
+        FutureTask<Optional<Repeated>> run = new FutureTask<>(() -> failing(part));
+        Thread thread = Thread.ofPlatform().daemon().name("muster-minimise").start(run);
+        try {
+            if (thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
+                Optional<Repeated> failed = run.get();
+                best = failed.orElse(best);
+                return failed.map(Repeated::faults);
+            }
+            thread.interrupt();
+            thread.join(GRACE);
+        } catch (ExecutionException e) {
+            obstacle = "the test could not be run again: " + e.getCause();
+        } catch (InterruptedException e) {
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Repeated> failing(List<Integer> part) {
+        try (Sim sim = clusters.apply(whole.replay().only(part))) {
+            sim.endAt(whole.now().plus(OVERTIME));
+            Throwable failure = test.runOn(sim);
+            return failure != null && symptomOf(failure).equals(symptom)
+                    ? Optional.of(new Repeated(numbers(sim), sim.report("")))
+                    : Optional.empty();
+        }
+    }
+}

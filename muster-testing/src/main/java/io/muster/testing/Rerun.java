@@ -1,0 +1,95 @@
+package io.muster.testing;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+
+/** The methods that JUnit has called for one test, so that they can be called again on another cluster. */
+final class Rerun {
+    private final ExtensionContext context;
+    private final List<ReflectiveInvocationContext<Method>> steps = new ArrayList<>();
+    private final List<ReflectiveInvocationContext<Method>> cleanups = new ArrayList<>();
+
+    Rerun(ExtensionContext context) {
+        this.context = context;
+    }
+
+    /** A method before the test, or the test itself. */
+    void step(ReflectiveInvocationContext<Method> call) {
+        steps.add(call);
+    }
+
+    /** A method after the test, which is called whatever came of it. */
+    void cleanup(ReflectiveInvocationContext<Method> call) {
+        cleanups.add(call);
+    }
+
+    /**
+     * Runs it again, on new instances of its classes: what the last run has left in their fields could fail this one.
+     *
+     * @return the first failure, null if it has passed
+     */
+    @Nullable
+    Throwable runOn(Sim sim) {
+        IdentityHashMap<Object, Object> anew = new IdentityHashMap<>();
+        Object outer = null;
+        for (Object used : context.getRequiredTestInstances().getAllInstances()) {
+            outer = context.getExecutableInvoker().invoke(used.getClass().getDeclaredConstructors()[0], outer);
+            anew.put(used, outer);
+        }
+        Throwable first = null;
+        for (int i = 0; i < steps.size() && first == null; i++) {
+            first = failureOf(steps.get(i), anew, sim);
+        }
+        for (ReflectiveInvocationContext<Method> cleanup : cleanups) {
+            Throwable failure = failureOf(cleanup, anew, sim);
+            first = first == null ? failure : first;
+        }
+        try {
+            if (first == null) {
+                sim.finish();
+            }
+            return first;
+        } catch (SimFailure late) {
+            return late;
+        }
+    }
+
+    /** Whether a place lies in a class that has a method of this test. */
+    boolean has(StackTraceElement frame) {
+        return Stream.concat(steps.stream(), cleanups.stream())
+                .anyMatch(call ->
+                        call.getExecutable().getDeclaringClass().getName().equals(frame.getClassName()));
+    }
+
+    private static @Nullable Throwable failureOf(
+            ReflectiveInvocationContext<Method> call, IdentityHashMap<Object, Object> anew, Sim sim) {
+        Method method = call.getExecutable();
+        Parameter[] parameters = method.getParameters();
+        Object[] arguments = call.getArguments().toArray();
+        try {
+            for (int i = 0; i < parameters.length; i++) {
+                OnNode node = parameters[i].getAnnotation(OnNode.class);
+                if (node != null) {
+                    arguments[i] = sim.bean(node.value(), parameters[i].getType());
+                } else if (parameters[i].getType() == Sim.class) {
+                    arguments[i] = sim;
+                }
+            }
+            method.setAccessible(true);
+            method.invoke(anew.get(call.getTarget().orElseThrow()), arguments);
+            return null;
+        } catch (InvocationTargetException e) {
+            return e.getCause();
+        } catch (IllegalAccessException | RuntimeException e) {
+            return e;
+        }
+    }
+}
