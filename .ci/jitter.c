@@ -1,7 +1,7 @@
 /*
  * Makes the threads of a JVM late, at random, where they hand work to each other: when one wakes, has woken another,
  * has sent or has forced. A test that passes only because one thread is usually faster than another then fails often,
- * not once a month. See .ci/shake. Linux with glibc.
+ * not once a month. See .ci/shake. Linux with glibc 2.36 or later.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
