@@ -364,6 +364,9 @@ final class Forwarder {
             // full disks pass the leadership round, which explains nothing to whoever gives up meanwhile
             call.refusal =
                     Refusals.again(diskSaid, "no leader was reached in the end, and before that: ", call.id, election);
+        } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
+            // logs without room for a vote elect nobody who could say so
+            call.refusal = Refusals.again(own, "no leader was reached, and on this node: ", call.id, election);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +48,30 @@ class FullDisksScenarioTest {
                     StorageException.Reason.DISK_FULL,
                     assertInstanceOf(StorageException.class, write.failure()).reason());
         }
+    }
+
+    @Test
+    void whenABurstHasLeftNoRoomForVotesCallersHearOfTheDisks() {
+        SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);
+        Caller caller = cluster.caller();
+        SimNode node = cluster.leader();
+        cluster.world().nodes().forEach(each -> each.disk().full(true));
+        // what is taken now is written when nobody can refuse it any more
+        cluster.world().nodes().forEach(each -> each.slowness().disk(200_000));
+        for (int i = 0; i < 3_000; i++) {
+            caller.write(node, i, Duration.ofSeconds(1));
+        }
+        cluster.run(20_000);
+        assertTrue(cluster.world().nodes().stream().noneMatch(SimNode::leads), "nobody can be elected");
+
+        Caller.Write late = caller.write(node, 0, Duration.ofMillis(500));
+        assertFalse(acknowledged(cluster, late));
+        assertEquals(
+                StorageException.Reason.DISK_FULL,
+                assertInstanceOf(StorageException.class, late.failure()).reason());
+        cluster.world().nodes().forEach(each -> each.disk().full(false));
+        cluster.world().nodes().forEach(each -> each.slowness().disk(0));
+        cluster.converge();
     }
 
     private static boolean acknowledged(SimCluster cluster, Caller.Write write) {
