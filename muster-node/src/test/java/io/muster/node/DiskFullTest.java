@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -190,11 +191,9 @@ class DiskFullTest extends WithCluster {
         disks.values().forEach(disk -> disk.full = true);
         List<String> written = new CopyOnWriteArrayList<>();
         List<String> unknown = new CopyOnWriteArrayList<>();
-        List<CompletableFuture<StorageException>> refusals = new ArrayList<>();
-        for (int writer = 0; writer < writers; writer++) {
-            refusals.add(writeUntilRefused(leader, "w" + writer + "-", written, unknown));
-        }
-        refusals.forEach(DiskFullTest::demandFull);
+        // a reserve is kept from when a node knows that its segment is the last: see the next test for the time before
+        writeUntil(leader, written, this::allKnowThatTheyAreFull);
+        demandFullForAll(writers, leader, written, unknown);
         demandJournal(leader.read(), written, unknown);
 
         Cluster.Member last = cluster.leader();
@@ -208,6 +207,39 @@ class DiskFullTest extends WithCluster {
         next.write("there is room");
         written.add("there is room");
         demandJournal(next.read(), written, unknown);
+    }
+
+    /**
+     * Three quarters of a segment are under way before anybody knows that it is the last. That may take the reserve
+     * too, and then nobody leads until there is room.
+     */
+    @Test
+    void aBurstIntoFullDisksIsToldOfThemAndLosesNothing() {
+        start();
+        Cluster.Member node = cluster.leader();
+        disks.values().forEach(disk -> disk.full = true);
+        List<String> written = new CopyOnWriteArrayList<>();
+        List<String> unknown = new CopyOnWriteArrayList<>();
+        demandFullForAll(24, node, written, unknown);
+
+        disks.values().forEach(disk -> disk.full = false);
+        node.write("there is room");
+        written.add("there is room");
+        demandJournal(node.read(), written, unknown);
+    }
+
+    private boolean allKnowThatTheyAreFull() {
+        // in step, so that all come to their last segment together
+        cluster.converge();
+        return IntStream.range(0, 3).allMatch(i -> cluster.get(i).reason().startsWith("MUSTER-0201 "));
+    }
+
+    private static void demandFullForAll(int writers, Cluster.Member node, List<String> written, List<String> unknown) {
+        List<CompletableFuture<StorageException>> refusals = new ArrayList<>();
+        for (int writer = 0; writer < writers; writer++) {
+            refusals.add(writeUntilRefused(node, "w" + writer + "-", written, unknown));
+        }
+        refusals.forEach(DiskFullTest::demandFull);
     }
 
     private static void demandFull(CompletableFuture<StorageException> told) {
