@@ -47,7 +47,7 @@ final class ConfigInForce implements Checker {
                 }
             }
             case Write.TruncateSuffix cut -> {
-                while (log.size() > 1 && log.getLast().index >= cut.from()) {
+                while (!log.isEmpty() && log.getLast().index >= cut.from()) {
                     log.removeLast();
                 }
             }
@@ -74,7 +74,7 @@ final class ConfigInForce implements Checker {
         Placed last = log.peekLast();
         boolean same = last != null && last.index == index && last.membership.equals(members);
         // one that recovery has found, and that was cut off since, gives way to one that nobody here has seen
-        boolean seen = last != null && (log.size() > 1 || index >= last.index);
+        boolean seen = last != null;
         if (seen && !same) {
             throw new InvariantViolation(
                     id(),

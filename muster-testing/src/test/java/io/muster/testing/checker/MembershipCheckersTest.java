@@ -63,6 +63,15 @@ class MembershipCheckersTest {
                 .goesBy(NEW, 2));
     }
 
+    @Test
+    void s17WhatRecoveryHasFoundCountsNoMoreOnceItIsCutOff() {
+        Actor node = follower(new ConfigInForce(new CommittedLog()));
+        node.gets(TICK, FOLLOWER, () -> node.configures(1, JOINT).goesBy(JOINT, 1));
+        node.restarts();
+        node.gets(TICK, FOLLOWER, () -> node.cuts(1).configures(2, JOINT).goesBy(JOINT, 1));
+        node.is(Role.LEADER, 3, 1, 0).gets(TICK, status(Role.LEADER, 3, 1, 0), () -> {});
+    }
+
     /** Leads term 2, and has committed the entry of term 1 or also that of its own. */
     private static Actor leader(long commit) {
         return node(new QuorumIntersection()).appends(1, true).appends(2, true).is(Role.LEADER, 2, 1, commit);
