@@ -4,7 +4,6 @@ import io.muster.StorageException;
 import io.muster.duty.Bell;
 import io.muster.duty.Duty;
 import io.muster.log.LogDamagedException;
-import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;
 import io.muster.log.NoSpaceException;
 import java.io.UncheckedIOException;
@@ -63,10 +62,8 @@ final class Housekeeper implements Duty {
                     + " then restart this node while the others are well: it gets its data from them again";
             LOG.log(Level.WARNING, what);
             health.damaged(what);
-        } catch (LogFailedException e) {
-            // the log thread meets the same failure, and it is the one that must stop the node
-            LOG.log(Level.DEBUG, "no segment prepared: the log has failed", e);
         }
+        // a log that has failed stops the node from here: the log thread may have nothing to write, and never meet it
         return 0;
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.testing.load.Caller;
+import io.muster.testing.sim.DiskFaults;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
@@ -71,6 +72,26 @@ class FullDisksScenarioTest {
                 assertInstanceOf(StorageException.class, late.failure()).reason());
         cluster.world().nodes().forEach(each -> each.disk().full(false));
         cluster.world().nodes().forEach(each -> each.slowness().disk(0));
+        cluster.converge();
+    }
+
+    /** It takes no commands, so no write would ever meet the failure: it asked for space for ever, and seemed alive. */
+    @Test
+    void aDiskThatFailsWhenThereIsRoomAgainStopsItsNode() {
+        SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES.withNodes(1));
+        Caller caller = cluster.caller();
+        SimNode node = cluster.leader();
+        node.disk().full(true);
+        while (acknowledged(cluster, caller.write(node, 0, Duration.ofMillis(500)))) {
+            assertTrue(node.status().last() < 10_000, "there is room without end");
+        }
+        cluster.run(3_000);
+        node.disk().faults().failNextForce(DiskFaults.ForceFailure.PAGES_WRITTEN);
+        node.disk().full(false);
+        cluster.await("its end", 2_000, () -> !node.running());
+        assertTrue(node.trouble().contains("cannot force a new segment"), node.trouble());
+        node.start();
+        cluster.insist(caller.write(node, 0), node);
         cluster.converge();
     }
 

@@ -144,6 +144,8 @@ final class SimWorker implements Worker {
                 throw new IllegalStateException(run.node().name() + ": the loop has died of " + failure, failure);
             } else if (isLog()) {
                 run.fails("log thread", failure);
+            } else if (turning == Failpoint.TURN_OF_HOUSEKEEPER) {
+                run.fails("housekeeper", failure);
             } else {
                 run.node().note(duty.name() + " failed: " + failure);
             }
