@@ -77,10 +77,7 @@ final class ApplyFeed {
     }
 
     private void hand(List<Entry> entries, Effects effects) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.bytes();
-        }
+        long bytes = Entry.bytes(entries);
         handed = entries.getLast().index();
         outstanding.addLast(new Handed(handed, bytes));
         outstandingBytes += bytes;

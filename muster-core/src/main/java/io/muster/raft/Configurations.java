@@ -19,6 +19,8 @@ final class Configurations {
     }
 
     private final Deque<Placed> placed = new ArrayDeque<>();
+    // the last of them: every step asks for it several times
+    private Placed latest;
 
     /**
      * What a restart has found.
@@ -28,18 +30,19 @@ final class Configurations {
      * @param entries the configuration entries of the log
      */
     Configurations(Membership base, EntryId covered, List<Entry> entries) {
-        placed.addLast(new Placed(covered, base));
+        latest = new Placed(covered, base);
+        placed.addLast(latest);
         entries.forEach(this::appended);
     }
 
     /** The configuration in force. */
     Membership latest() {
-        return placed.getLast().membership;
+        return latest.membership;
     }
 
     /** Entry of the configuration in force, or a later one up to which it holds. */
     EntryId latestEntry() {
-        return placed.getLast().entry;
+        return latest.entry;
     }
 
     /** Index of the configuration in force. */
@@ -66,7 +69,8 @@ final class Configurations {
     /** Notes an entry if it is a configuration. */
     void appended(Entry entry) {
         if (entry.kind() == EntryKind.CONFIG && entry.index() > latestIndex()) {
-            placed.addLast(new Placed(entry.id(), Membership.decode(entry.payload())));
+            latest = new Placed(entry.id(), Membership.decode(entry.payload()));
+            placed.addLast(latest);
         }
     }
 
@@ -74,6 +78,7 @@ final class Configurations {
     void truncated(long from) {
         while (latestIndex() >= from) {
             placed.removeLast();
+            latest = placed.getLast();
         }
     }
 
@@ -93,6 +98,7 @@ final class Configurations {
     /** The log was replaced by a snapshot: no configuration of the replaced part is in force any more. */
     void replaced(Membership membership, EntryId last) {
         placed.clear();
-        placed.addLast(new Placed(last, membership));
+        latest = new Placed(last, membership);
+        placed.addLast(latest);
     }
 }

@@ -55,16 +55,12 @@ public final class Effects {
      * Looks at what was asked for after a certain moment, without taking it: for checks from outside.
      *
      * @param before what {@link #waiting} said at that moment
-     * @return the effects in order; only the halt if there was one, since that drops all others
+     * @return the effects in order, as a view that holds until the next step; only the halt if there was one, since
+     *     that drops all others
      */
     public List<Effect> since(int before) {
         boolean halted = !out.isEmpty() && out.get(0) instanceof Effect.Halt;
-        int from = halted ? 0 : before;
-        List<Effect> asked = new ArrayList<>(out.size() - from);
-        for (int i = from; i < out.size(); i++) {
-            asked.add(out.get(i));
-        }
-        return asked;
+        return out.subList(halted ? 0 : before, out.size());
     }
 
     /** How many messages wait for storage. */

@@ -1,5 +1,7 @@
 package io.muster.raft;
 
+import java.util.List;
+
 /**
  * One entry of the replicated log.
  *
@@ -35,5 +37,19 @@ public record Entry(long index, long term, EntryKind kind, Payload payload) {
      */
     public int bytes() {
         return OVERHEAD + payload.size();
+    }
+
+    /**
+     * The same of several.
+     *
+     * @param entries a list with random access
+     * @return the sum of their {@link #bytes()}
+     */
+    public static long bytes(List<Entry> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += entries.get(i).bytes();
+        }
+        return bytes;
     }
 }

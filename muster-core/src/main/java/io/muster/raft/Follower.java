@@ -172,7 +172,7 @@ final class Follower implements Part {
             fresh++;
         }
         if (fresh < entries.size()) {
-            state.append(entries.subList(fresh, entries.size()));
+            state.append(fresh == 0 ? entries : entries.subList(fresh, entries.size()));
         }
     }
 

@@ -97,14 +97,17 @@ final class LogTail {
      * @return empty if the first one is not in memory
      */
     List<Entry> slice(long from, long to, long maxBytes) {
-        long first = firstInMemory();
-        if (from < first || from > lastIndex()) {
+        if (from < firstInMemory() || from > lastIndex()) {
             return List.of();
+        }
+        if (from == Math.min(to, lastIndex())) {
+            // as it mostly is; whoever keeps this list need not copy it
+            return List.of(at(from));
         }
         List<Entry> entries = new ArrayList<>();
         long sum = 0;
         for (long index = from; index <= Math.min(to, lastIndex()); index++) {
-            Entry entry = ring[(head + (int) (index - first)) & (ring.length - 1)];
+            Entry entry = at(index);
             sum += entry.bytes();
             if (!entries.isEmpty() && sum > maxBytes) {
                 break;
@@ -112,6 +115,10 @@ final class LogTail {
             entries.add(entry);
         }
         return entries;
+    }
+
+    private Entry at(long index) {
+        return ring[(head + (int) (index - firstInMemory())) & (ring.length - 1)];
     }
 
     private long firstInMemory() {

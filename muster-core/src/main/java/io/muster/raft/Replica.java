@@ -1,6 +1,5 @@
 package io.muster.raft;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -356,11 +355,7 @@ public final class Replica {
             contact = state.rests() ? state.restUntil : leader.quorumContact();
             uncommitted = leader.uncommittedBytes();
             reads = leader.waitingReads();
-            peers = new ArrayList<>(leader.peers().size());
-            for (Progress each : leader.peers()) {
-                peers.add(new Status.PeerStatus(
-                        each.peer, each.match(), each.next(), each.contact, each.inflightBytes()));
-            }
+            peers = statusOf(leader.peers());
         }
         Role role = part.role();
         return new Status(
@@ -385,6 +380,15 @@ public final class Replica {
                         state.durability.unreported(),
                         state.feed.outstandingBytes()),
                 peers);
+    }
+
+    private static List<Status.PeerStatus> statusOf(List<Progress> peers) {
+        Status.PeerStatus[] all = new Status.PeerStatus[peers.size()];
+        for (int i = 0; i < all.length; i++) {
+            Progress each = peers.get(i);
+            all[i] = new Status.PeerStatus(each.peer, each.match(), each.next(), each.contact, each.inflightBytes());
+        }
+        return List.of(all);
     }
 
     /**

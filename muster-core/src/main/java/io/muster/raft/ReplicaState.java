@@ -285,7 +285,8 @@ final class ReplicaState {
 
     /** Appends entries in memory and asks for them to be stored. */
     void append(List<Entry> entries) {
-        for (Entry entry : entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
             log.append(entry);
             configurations.appended(entry);
         }

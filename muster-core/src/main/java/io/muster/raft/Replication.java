@@ -54,7 +54,8 @@ final class Replication {
 
     @Nullable
     Progress peer(long key) {
-        for (Progress each : peers) {
+        for (int i = 0; i < peers.size(); i++) {
+            Progress each = peers.get(i);
             if (each.peer == key) {
                 return each;
             }
@@ -74,7 +75,7 @@ final class Replication {
         int bytes = to.probing()
                 ? Math.min(PROBE_BYTES, state.config.limits().appendBytes())
                 : state.config.limits().appendBytes();
-        while (to.maySend() && to.next() <= last && !state.unreachable.contains(to.peer)) {
+        while (to.maySend() && to.next() <= last && reaches(to.peer)) {
             if (to.next() <= state.log.base().index()) {
                 offer(to);
                 return;
@@ -105,10 +106,6 @@ final class Replication {
 
     private void send(Progress to, List<Entry> entries) {
         long prev = entries.getFirst().index() - 1;
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.bytes();
-        }
         state.effects.send(new Message.Append(
                 state.config.group(),
                 state.config.self(),
@@ -118,7 +115,7 @@ final class Replication {
                 new EntryId(prev, state.log.termAt(prev)),
                 state.commit(),
                 entries));
-        to.sent(entries.getLast().index(), bytes);
+        to.sent(entries.getLast().index(), Entry.bytes(entries));
     }
 
     /** Old entries have been read; they are sent only if they are still what this follower needs. */
@@ -130,7 +127,7 @@ final class Replication {
                 && first.index() > state.log.base().index()
                 && state.log.termAt(first.index()) == first.term()
                 && state.log.termAt(last.index()) == last.term();
-        if (current && to.maySend() && !state.unreachable.contains(to.peer)) {
+        if (current && to.maySend() && reaches(to.peer)) {
             send(to, entries);
         }
         send(to);
@@ -188,7 +185,7 @@ final class Replication {
      */
     private void askAgain(Progress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());
-        if (!state.unreachable.contains(from.peer)) {
+        if (reaches(from.peer)) {
             state.effects.send(new Message.Append(
                     state.config.group(),
                     state.config.self(),
@@ -223,8 +220,8 @@ final class Replication {
                         voter == state.config.self() ? own : valueOf.applyAsLong(Objects.requireNonNull(peer(voter))));
     }
 
-    /** Whether a voter can be reached, as far as is known. */
-    boolean reaches(long voter) {
-        return !state.unreachable.contains(voter);
+    /** Whether a member can be reached, as far as is known. */
+    boolean reaches(long member) {
+        return state.unreachable.isEmpty() || !state.unreachable.contains(member);
     }
 }

@@ -145,7 +145,8 @@ final class Applier implements Duty {
     /** False if a snapshot had brought all of it. */
     private boolean apply(ApplyTask.Entries task) {
         int covered = task.state.covered(task.entries);
-        Applied[] results = task.state.apply(task.entries.subList(covered, task.entries.size()), pulse::beat);
+        List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
+        Applied[] results = task.state.apply(fresh, pulse::beat);
         metrics.applied(results.length);
         List<Settled> rest = covered == 0 ? null : passed(task, covered);
         for (int i = 0; i < results.length; i++) {

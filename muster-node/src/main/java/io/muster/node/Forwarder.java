@@ -345,7 +345,9 @@ final class Forwarder {
                 outstanding.set(kept++, call);
             }
         }
-        outstanding.subList(kept, outstanding.size()).clear();
+        while (outstanding.size() > kept) {
+            outstanding.removeLast();
+        }
         sessions.tick(now);
         askAgain(now);
         retry(now);

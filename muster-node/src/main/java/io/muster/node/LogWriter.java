@@ -195,9 +195,7 @@ final class LogWriter implements Duty {
             unit.add(write);
             sequences.merge(write.group(), write.sequence(), Math::max);
             if (write instanceof Write.Append append) {
-                for (int j = 0; j < append.entries().size(); j++) {
-                    bytes += append.entries().get(j).bytes();
-                }
+                bytes += Entry.bytes(append.entries());
             }
         }
         return bytes;

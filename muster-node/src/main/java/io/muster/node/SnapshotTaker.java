@@ -149,9 +149,7 @@ final class SnapshotTaker {
     void applied(ApplyTask.Entries task, long now) {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
-        for (Entry entry : task.entries) {
-            due.bytes += entry.bytes();
-        }
+        due.bytes += Entry.bytes(task.entries);
         if (!due.occupies(now) && large(due) && room() > 0) {
             takeTimed(task.group, due, now);
         }

@@ -30,7 +30,7 @@ public interface StepObserver {
      *
      * @param group id of its group
      * @param input what it was given
-     * @param effects what this step asks for, in order; nothing of it has been carried out
+     * @param effects what this step asks for, in order; nothing of it has been carried out. Not to be kept or changed
      * @param status the state after it
      */
     void stepped(int group, Input input, List<Effect> effects, Status status);

@@ -60,7 +60,13 @@ public final class VoterSet {
      * @return true if it is in the set
      */
     public boolean contains(long key) {
-        return indexOf(key) >= 0;
+        // so few that a look at each is the quickest
+        for (long each : keys) {
+            if (each == key) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
