@@ -6,7 +6,7 @@ import io.muster.raft.Message;
 import org.jspecify.annotations.Nullable;
 
 /** S10: an acknowledgement leaves only when what it claims is durable and equal to what was asked for. */
-final class AckDurable implements Checker {
+final class AckDurable extends Checker {
     private static final int REQUESTS = 4096;
 
     /**

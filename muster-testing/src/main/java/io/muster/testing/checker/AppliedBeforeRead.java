@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 
 /** RD3: a read runs only when its node has applied everything up to its read index. */
-final class AppliedBeforeRead implements Checker {
+final class AppliedBeforeRead extends Checker {
     @Override
     public String id() {
         return "RD3";

@@ -7,7 +7,7 @@ import io.muster.raft.InvariantViolation;
  * later one, and gives it a vote, or is not known to be committed. Who loses its vote may be the only one whose log
  * lets anybody win until then (thesis, section 4.2.2).
  */
-final class CampaignByNewestConfig implements Checker {
+final class CampaignByNewestConfig extends Checker {
     @Override
     public String id() {
         return "E8";

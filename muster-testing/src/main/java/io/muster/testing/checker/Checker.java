@@ -11,14 +11,17 @@ import java.util.Set;
 /**
  * An invariant of replicas. It is told what happens and throws {@link io.muster.raft.InvariantViolation} when it is
  * broken. A step is told whole: its input, its writes and what it has led to, with nothing of another node in between.
+ * A class, since hundreds of calls for each write go to many kinds of them, and those through an interface cost more.
  */
-public interface Checker extends Invariant {
+public abstract class Checker implements Invariant {
+    Checker() {}
+
     /**
      * A node was started; its status and journal are those that recovery found.
      *
      * @param node who
      */
-    default void started(NodeView node) {}
+    public void started(NodeView node) {}
 
     /**
      * A replica is about to take a step; its status is still the one before.
@@ -26,7 +29,7 @@ public interface Checker extends Invariant {
      * @param node who
      * @param input what it is given
      */
-    default void stepping(NodeView node, Input input) {}
+    public void stepping(NodeView node, Input input) {}
 
     /**
      * That input is a message.
@@ -34,7 +37,7 @@ public interface Checker extends Invariant {
      * @param node receiver
      * @param message the message
      */
-    default void receiving(NodeView node, Message message) {}
+    public void receiving(NodeView node, Message message) {}
 
     /**
      * A replica asked for a write that is not yet in its journal.
@@ -42,42 +45,42 @@ public interface Checker extends Invariant {
      * @param node who
      * @param write the write
      */
-    default void writing(NodeView node, Write write) {}
+    public void writing(NodeView node, Write write) {}
 
     /**
      * A replica has taken a step; its writes are in the journal, its messages have not left yet.
      *
      * @param node who
      */
-    default void stepped(NodeView node) {}
+    public void stepped(NodeView node) {}
 
     /**
      * That step has asked for writes. Told after {@link #stepped}, as are the next ones.
      *
      * @param node who
      */
-    default void wrote(NodeView node) {}
+    public void wrote(NodeView node) {}
 
     /**
      * That step has changed the role or the term of the replica.
      *
      * @param node who
      */
-    default void turned(NodeView node) {}
+    public void turned(NodeView node) {}
 
     /**
      * That step has moved the commit index of the replica.
      *
      * @param node who
      */
-    default void committed(NodeView node) {}
+    public void committed(NodeView node) {}
 
     /**
      * That step has left the replica leading.
      *
      * @param leader who
      */
-    default void leading(NodeView leader) {}
+    public void leading(NodeView leader) {}
 
     /**
      * A message leaves.
@@ -85,14 +88,14 @@ public interface Checker extends Invariant {
      * @param node sender
      * @param message the message
      */
-    default void sending(NodeView node, Message message) {}
+    public void sending(NodeView node, Message message) {}
 
     /**
      * More of a journal became durable.
      *
      * @param node whose
      */
-    default void forced(NodeView node) {}
+    public void forced(NodeView node) {}
 
     /**
      * The state machine of a node applies an entry.
@@ -100,7 +103,7 @@ public interface Checker extends Invariant {
      * @param node who
      * @param entry the entry
      */
-    default void applying(NodeView node, Entry entry) {}
+    public void applying(NodeView node, Entry entry) {}
 
     /**
      * The state machine of a node is replaced by a snapshot.
@@ -108,7 +111,7 @@ public interface Checker extends Invariant {
      * @param node who
      * @param mark what the snapshot stands for
      */
-    default void restoring(NodeView node, SnapshotMark mark) {}
+    public void restoring(NodeView node, SnapshotMark mark) {}
 
     /**
      * The state machine of a node has carried a command out.
@@ -117,7 +120,7 @@ public interface Checker extends Invariant {
      * @param index position of its entry
      * @param digest of the state afterwards
      */
-    default void executed(NodeView node, long index, long digest) {}
+    public void executed(NodeView node, long index, long digest) {}
 
     /**
      * A read of a node has got its index.
@@ -126,7 +129,7 @@ public interface Checker extends Invariant {
      * @param read id of the question
      * @param index what the read has to wait for
      */
-    default void answering(NodeView node, long read, long index) {}
+    public void answering(NodeView node, long read, long index) {}
 
     /**
      * A node lets linearizable reads run.
@@ -135,7 +138,7 @@ public interface Checker extends Invariant {
      * @param index the index that they had to wait for
      * @param applied what its state has applied
      */
-    default void reading(NodeView node, long index, long applied) {}
+    public void reading(NodeView node, long index, long applied) {}
 
     /**
      * A caller gets an answer for which nobody was asked: by a lease, by an earlier answer of the quorum, or because
@@ -144,7 +147,7 @@ public interface Checker extends Invariant {
      * @param node who answers
      * @param level how fresh the answer has to be
      */
-    default void known(NodeView node, Consistency level) {}
+    public void known(NodeView node, Consistency level) {}
 
     /**
      * Nobody has wanted anything for a while, and nothing was broken meanwhile.
@@ -152,5 +155,5 @@ public interface Checker extends Invariant {
      * @param node one of those that work
      * @param working keys of all of them
      */
-    default void resting(NodeView node, Set<Long> working) {}
+    public void resting(NodeView node, Set<Long> working) {}
 }

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Set;
 
 /** All invariants of one simulation, told together: each of them of what it has something to say to. */
-public final class Checkers implements Checker {
+public final class Checkers extends Checker {
     private final List<Checker> all;
     private final Checker[] onStart;
     private final Audience onInput;
     private final Audience onReceive;
-    private final Checker[] onWrite;
+    private final Audience onWrite;
     private final Audience onStep;
     private final Checker[] onWrote;
     private final Checker[] onTurn;
@@ -41,7 +41,7 @@ public final class Checkers implements Checker {
         onStart = looking("started", NodeView.class);
         onInput = new Audience(all, "stepping", NodeView.class, Input.class);
         onReceive = new Audience(all, "receiving", NodeView.class, Message.class);
-        onWrite = looking("writing", NodeView.class, Write.class);
+        onWrite = new Audience(all, "writing", NodeView.class, Write.class);
         onStep = new Audience(all, "stepped", NodeView.class);
         onWrote = looking("wrote", NodeView.class);
         onTurn = looking("turned", NodeView.class);
@@ -175,7 +175,7 @@ public final class Checkers implements Checker {
     @Override
     public void writing(NodeView node, Write write) {
         wrote = true;
-        for (Checker each : onWrite) {
+        for (Checker each : onWrite.of(write.getClass())) {
             each.writing(node, write);
         }
     }

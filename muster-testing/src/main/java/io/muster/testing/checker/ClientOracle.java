@@ -2,7 +2,6 @@ package io.muster.testing.checker;
 
 import io.muster.testing.checker.WriteHistory.Attempt;
 import io.muster.testing.checker.WriteHistory.Effect;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 
@@ -12,29 +11,30 @@ import java.util.function.IntToLongFunction;
  */
 public final class ClientOracle {
     private final WriteHistory history = new WriteHistory();
-    private final List<CallChecker> all;
+    private final CallChecker[] all;
     private long acknowledgedUpTo;
     private long acknowledged;
     private long reads;
 
     /** Nothing was asked for. */
     public ClientOracle() {
-        all = List.of(
-                new NoPhantom(history),
-                new DefiniteNeverShows(history),
-                new AtMostOnce(),
-                new OnePlace(history),
-                new PredecessorTrue(history),
-                new AbsentStaysAbsent(history),
-                new CallerOrder(),
-                new SessionForward(history),
-                new ReadSeesAcknowledged(history),
-                new AcknowledgedSurvive(history));
+        all = new CallChecker[] {
+            new NoPhantom(history),
+            new DefiniteNeverShows(history),
+            new AtMostOnce(),
+            new OnePlace(history),
+            new PredecessorTrue(history),
+            new AbsentStaysAbsent(history),
+            new CallerOrder(),
+            new SessionForward(history),
+            new ReadSeesAcknowledged(history),
+            new AcknowledgedSurvive(history)
+        };
     }
 
     /** One of them alone. */
     ClientOracle(Function<WriteHistory, CallChecker> one) {
-        all = List.of(one.apply(history));
+        all = new CallChecker[] {one.apply(history)};
     }
 
     /**
@@ -64,7 +64,9 @@ public final class ClientOracle {
      */
     public void begins(long serial, int client, int key) {
         history.attempted(serial, client, key);
-        all.forEach(each -> each.invoked(serial, client, key));
+        for (CallChecker each : all) {
+            each.invoked(serial, client, key);
+        }
     }
 
     /**
@@ -115,7 +117,9 @@ public final class ClientOracle {
      * @param serial number of the write
      */
     public void failedForGood(long serial) {
-        all.forEach(each -> each.failed(serial));
+        for (CallChecker each : all) {
+            each.failed(serial);
+        }
     }
 
     /**
@@ -125,7 +129,9 @@ public final class ClientOracle {
      * @param serial number of the write
      */
     public void abandoned(long serial) {
-        all.forEach(each -> each.unknown(serial));
+        for (CallChecker each : all) {
+            each.unknown(serial);
+        }
     }
 
     /**

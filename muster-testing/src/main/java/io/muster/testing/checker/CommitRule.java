@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
 /** S8: by counting replicas, a leader commits only an entry of its own term. */
-final class CommitRule implements Checker {
+final class CommitRule extends Checker {
     @Override
     public String id() {
         return "S8";

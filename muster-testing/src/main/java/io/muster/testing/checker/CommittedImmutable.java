@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
 /** S6: once any node has reported an index as committed, every node that reports it holds the same entry there. */
-final class CommittedImmutable implements Checker {
+final class CommittedImmutable extends Checker {
     private final CommittedLog committed;
 
     CommittedImmutable(CommittedLog committed) {

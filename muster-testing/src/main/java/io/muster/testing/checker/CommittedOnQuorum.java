@@ -8,7 +8,7 @@ import java.util.List;
  * S7: when a leader advances its commit index, a majority of the voters holds that entry on their disks; of both sets
  * of them while they change.
  */
-final class CommittedOnQuorum implements Checker {
+final class CommittedOnQuorum extends Checker {
     private final List<? extends NodeView> nodes;
 
     CommittedOnQuorum(List<? extends NodeView> nodes) {

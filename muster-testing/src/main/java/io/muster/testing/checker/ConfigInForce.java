@@ -12,7 +12,7 @@ import java.util.Deque;
  * S17: the configuration in force is the last one in the log, else that of the snapshot; it gives way when its entry is
  * cut off, and at most one is not committed.
  */
-final class ConfigInForce implements Checker {
+final class ConfigInForce extends Checker {
     /** A configuration of a log and where it stands. */
     private record Placed(long index, Membership membership) {}
 
@@ -40,7 +40,8 @@ final class ConfigInForce implements Checker {
         Deque<Placed> log = logs.of(node);
         switch (write) {
             case Write.Append append -> {
-                for (Entry entry : append.entries()) {
+                for (int i = 0; i < append.entries().size(); i++) {
+                    Entry entry = append.entries().get(i);
                     if (entry.kind() == EntryKind.CONFIG) {
                         log.addLast(new Placed(entry.index(), Membership.decode(entry.payload())));
                     }

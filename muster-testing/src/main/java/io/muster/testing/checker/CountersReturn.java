@@ -3,13 +3,14 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
+import java.util.List;
 import java.util.Set;
 
 /**
  * S22: what is counted as under way is never negative, and 0 when everything is at rest: bytes, reads, messages and
  * writes of a replica, and what a leader has sent to those who work.
  */
-final class CountersReturn implements Checker {
+final class CountersReturn extends Checker {
     @Override
     public String id() {
         return "S22";
@@ -25,8 +26,9 @@ final class CountersReturn implements Checker {
 
     @Override
     public void leading(NodeView leader) {
-        for (Status.PeerStatus peer : leader.status().peers()) {
-            if (peer.inflight() < 0) {
+        List<Status.PeerStatus> peers = leader.status().peers();
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.get(i).inflight() < 0) {
                 throw lessThanNothing(leader);
             }
         }

@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import java.util.Arrays;
 
 /** S20: state machines that have applied the same entries have the same digest. */
-public final class DigestEqual implements Checker {
+public final class DigestEqual extends Checker {
     private static final long UNKNOWN = 0;
 
     private long[] digests = new long[256];

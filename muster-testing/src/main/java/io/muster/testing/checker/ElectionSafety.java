@@ -5,7 +5,7 @@ import io.muster.raft.Role;
 import java.util.TreeMap;
 
 /** S1: in each term at most one node ever leads, over all restarts. */
-final class ElectionSafety implements Checker {
+final class ElectionSafety extends Checker {
     private final TreeMap<Long, NodeView> leaders = new TreeMap<>();
 
     @Override

@@ -9,7 +9,7 @@ import io.muster.raft.Message;
  * append or a snapshot of that term has shown to be equal to the leader's log. What a fetched snapshot covers is
  * committed, whoever leads by then.
  */
-final class FollowerCommit implements Checker {
+final class FollowerCommit extends Checker {
     private static final class Told {
         private long term;
         private long commit;

@@ -122,7 +122,8 @@ public final class Journal {
     public void issue(Write write) {
         switch (write) {
             case Write.Append append -> {
-                for (Entry entry : append.entries()) {
+                for (int i = 0; i < append.entries().size(); i++) {
+                    Entry entry = append.entries().get(i);
                     if (entry.index() != issued.last() + 1) {
                         throw new InvariantViolation("S3", "entry " + entry.id() + " after " + issued.last());
                     }

@@ -10,7 +10,7 @@ import io.muster.raft.Role;
  * What a leader has answered to a question of an earlier life is no such knowledge; that an entry of its own term is
  * committed is.
  */
-final class KnownBeforeRead implements Checker {
+final class KnownBeforeRead extends Checker {
     /** Questions of one life, whose numbers are close together, and the highest index that answered one of them. */
     private static final class Life {
         private boolean asked;

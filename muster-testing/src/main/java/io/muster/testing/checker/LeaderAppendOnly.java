@@ -5,13 +5,14 @@ import io.muster.raft.Role;
 import io.muster.raft.Write;
 
 /** S2: while a node leads a term, it never removes or replaces an entry of its own log. */
-final class LeaderAppendOnly implements Checker {
+final class LeaderAppendOnly extends Checker {
     @Override
     public String id() {
         return "S2";
     }
 
     @Override
+    @Only(Write.TruncateSuffix.class)
     public void writing(NodeView node, Write write) {
         // still the status before the step: whoever led then and truncates now has overwritten its own log
         if (write instanceof Write.TruncateSuffix truncate

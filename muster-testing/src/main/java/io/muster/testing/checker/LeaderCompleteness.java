@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
 /** S4: a node that becomes leader of a term holds every entry that a leader of a lower term has committed. */
-final class LeaderCompleteness implements Checker {
+final class LeaderCompleteness extends Checker {
     private final CommittedLog committed;
 
     LeaderCompleteness(CommittedLog committed) {

@@ -22,7 +22,7 @@ import java.util.Set;
  * over: then its lease is over for good. Times are ticks of each node's own clock: that these differ is what the lease
  * is shorter for.
  */
-final class LeaseKept implements Checker {
+final class LeaseKept extends Checker {
     private record Round(long number, long tick) {}
 
     /** Who may be elected in a term although voters are bound. */
@@ -122,6 +122,7 @@ final class LeaseKept implements Checker {
     }
 
     @Override
+    @Only(Write.SaveHardState.class)
     public void writing(NodeView node, Write write) {
         if (!(write instanceof Write.SaveHardState save)) {
             return;

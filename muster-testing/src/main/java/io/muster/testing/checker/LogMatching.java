@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** S3: two logs that hold the same (index, term) hold the same entries up to it. */
-final class LogMatching implements Checker {
+final class LogMatching extends Checker {
     private static final long NONE = -1;
 
     /** What was seen of the entries of one term, which lie side by side: one leader has made them. */
@@ -76,6 +76,7 @@ final class LogMatching implements Checker {
     }
 
     @Override
+    @Only({Write.TruncateSuffix.class, Write.CompactPrefix.class})
     public void writing(NodeView node, Write write) {
         long[] upTo = looked.of(node);
         if (write instanceof Write.TruncateSuffix truncate) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * S15: what a leader believes to be durable at a follower is durable there and equal to its own log. A leader that does
  * not know yet that a later term has begun is excused: the follower may have given up its entries since.
  */
-final class MatchIndexTrue implements Checker {
+final class MatchIndexTrue extends Checker {
     private final List<? extends NodeView> nodes;
     private final PerNode<long[]> cuts = new PerNode<>(() -> new long[] {-1});
 

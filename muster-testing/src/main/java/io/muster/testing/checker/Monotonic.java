@@ -9,13 +9,14 @@ import io.muster.raft.Write;
  * S12: term, vote within a term, commit, applied and snapshot index of a node never go back while it runs. What a
  * restart may forget is checked by {@link Journal#recovered}.
  */
-final class Monotonic implements Checker {
+final class Monotonic extends Checker {
     @Override
     public String id() {
         return "S12";
     }
 
     @Override
+    @Only(Write.SaveHardState.class)
     public void writing(NodeView node, Write write) {
         if (write instanceof Write.SaveHardState save) {
             HardState old = node.journal().issuedState();

@@ -2,9 +2,10 @@ package io.muster.testing.checker;
 
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Status;
+import java.util.List;
 
 /** S16: what a leader sends next to a follower lies above what that follower holds, and not beyond the leader's log. */
-final class NextAboveMatch implements Checker {
+final class NextAboveMatch extends Checker {
     @Override
     public String id() {
         return "S16";
@@ -12,7 +13,9 @@ final class NextAboveMatch implements Checker {
 
     @Override
     public void leading(NodeView node) {
-        for (Status.PeerStatus peer : node.status().peers()) {
+        List<Status.PeerStatus> peers = node.status().peers();
+        for (int i = 0; i < peers.size(); i++) {
+            Status.PeerStatus peer = peers.get(i);
             if (peer.next() <= peer.match() || peer.next() > node.status().last() + 1) {
                 throw new InvariantViolation(
                         id(),

@@ -10,7 +10,7 @@ import io.muster.raft.Write;
  * apart before there is a message, by the handshake. One from a node that is no member counts: it may be one by a log
  * that is newer than the receiver's.
  */
-final class NoCrossTalk implements Checker {
+final class NoCrossTalk extends Checker {
     @Override
     public String id() {
         return "S21";

@@ -12,7 +12,7 @@ import io.muster.raft.Write;
  * replica is told of the time, the writes and the applied entries of its present life only, and whatever comes from a
  * lower term changes nothing, except that a candidate may be taught a term.
  */
-final class NoStaleEffect implements Checker {
+final class NoStaleEffect extends Checker {
     /** What a replica has asked for since its start. */
     private static final class Life {
         private long tick = Long.MIN_VALUE;

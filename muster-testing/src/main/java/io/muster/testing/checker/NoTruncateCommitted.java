@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Write;
 
 /** S14: no entry that is committed, here or anywhere, is ever cut off. */
-final class NoTruncateCommitted implements Checker {
+final class NoTruncateCommitted extends Checker {
     private final CommittedLog committed;
 
     NoTruncateCommitted(CommittedLog committed) {
@@ -17,6 +17,7 @@ final class NoTruncateCommitted implements Checker {
     }
 
     @Override
+    @Only(Write.TruncateSuffix.class)
     public void writing(NodeView node, Write write) {
         if (!(write instanceof Write.TruncateSuffix truncate)) {
             return;

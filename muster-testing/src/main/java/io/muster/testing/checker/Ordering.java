@@ -7,7 +7,7 @@ import io.muster.raft.Status;
  * S13: the log begins no later than behind the snapshot, snapshot and applied are at most commit, commit at most the
  * last index; and what is applied is durable, in the log or in a snapshot.
  */
-final class Ordering implements Checker {
+final class Ordering extends Checker {
     @Override
     public String id() {
         return "S13";

@@ -11,7 +11,7 @@ import io.muster.raft.Status;
  * E2: a pre-vote is granted only for a term above the voter's own, to an up-to-date log, with no leader contact for an
  * election timeout. A connection to the leader that broke ends the contact: whoever saw that need not wait.
  */
-final class PreVoteGrant implements Checker {
+final class PreVoteGrant extends Checker {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     /** What a voter has heard in its present life. */

@@ -11,13 +11,14 @@ import io.muster.raft.Write;
  * E1: asking for or granting a pre-vote changes neither term nor vote; a refused pre-vote that carries a higher term is
  * adopted. A replica that votes alone needs nobody's answer, and campaigns in the step in which it would ask.
  */
-final class PreVoteHarmless implements Checker {
+final class PreVoteHarmless extends Checker {
     @Override
     public String id() {
         return "E1";
     }
 
     @Override
+    @Only(Write.SaveHardState.class)
     public void writing(NodeView node, Write write) {
         Input given = node.given();
         if (given == null || !(write instanceof Write.SaveHardState save)) {

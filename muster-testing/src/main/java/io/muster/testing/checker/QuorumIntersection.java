@@ -12,7 +12,7 @@ import io.muster.raft.quorum.Electorate;
  * configuration needs both majorities, or it is the end of one that did. And a leader appends no configuration before
  * it has committed an entry of its own term.
  */
-final class QuorumIntersection implements Checker {
+final class QuorumIntersection extends Checker {
     @Override
     public String id() {
         return "S18";
@@ -23,7 +23,8 @@ final class QuorumIntersection implements Checker {
         if (!(write instanceof Write.Append append)) {
             return;
         }
-        for (Entry entry : append.entries()) {
+        for (int i = 0; i < append.entries().size(); i++) {
+            Entry entry = append.entries().get(i);
             if (entry.kind() == EntryKind.CONFIG
                     && entry.term() == node.status().term()
                     && node.led()) {

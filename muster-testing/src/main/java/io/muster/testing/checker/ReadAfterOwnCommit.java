@@ -8,7 +8,7 @@ import io.muster.raft.Role;
  * RD1: no read index is served before the leader has committed an entry of its own term. Such an index lies at or above
  * that entry, so it carries the term of the leader.
  */
-final class ReadAfterOwnCommit implements Checker {
+final class ReadAfterOwnCommit extends Checker {
     @Override
     public String id() {
         return "RD1";

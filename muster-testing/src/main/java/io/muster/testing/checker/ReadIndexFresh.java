@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A round counts by what was really heard: a majority of the voters has taken a heartbeat of this leader, in its
  * term, that left it after the read had come. Answers to heartbeats are not looked at.
  */
-final class ReadIndexFresh implements Checker {
+final class ReadIndexFresh extends Checker {
     /** A question to the quorum. */
     private static final class Question {
         private final long committed;

@@ -7,7 +7,7 @@ import io.muster.raft.Membership;
 import io.muster.raft.Role;
 
 /** E7: whoever is elected has a vote in the newest configuration that was committed before. */
-final class RemovedNeverWins implements Checker {
+final class RemovedNeverWins extends Checker {
     private Membership newest = Membership.NONE;
     private long index;
 

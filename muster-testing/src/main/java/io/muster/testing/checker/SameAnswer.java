@@ -9,7 +9,7 @@ import java.util.Map;
  * E6: a repeated request for a vote, of the same candidate in the same term, gets the same answer. A voter that has
  * voted for nobody and refuses for the sake of its log alone has not decided yet: a leader may still change that log.
  */
-final class SameAnswer implements Checker {
+final class SameAnswer extends Checker {
     // by voter, then by candidate, round and term
     private final Map<Long, Recent<Message.VoteReply>> answers = new HashMap<>();
 

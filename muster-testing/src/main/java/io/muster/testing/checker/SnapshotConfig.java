@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * S19: the members that a snapshot names are those of the newest configuration up to its last entry; and a replica that
  * has got one goes by no other configuration of what it covers.
  */
-final class SnapshotConfig implements Checker {
+final class SnapshotConfig extends Checker {
     private final TreeMap<Long, Membership> committed = new TreeMap<>();
 
     @Override

@@ -8,7 +8,7 @@ import io.muster.raft.SnapshotMark;
  * S5: the entry applied at an index is the same on every node at all times, and no index is left out but those that a
  * snapshot covers.
  */
-final class StateMachineSafety implements Checker {
+final class StateMachineSafety extends Checker {
     private final Ledger applied = new Ledger();
     private final PerNode<long[]> positions = new PerNode<>(() -> new long[1]);
 

@@ -4,7 +4,7 @@ import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 
 /** E5: a transfer that has not ended within one election timeout is given up, and writes are taken again. */
-final class TransferEnds implements Checker {
+final class TransferEnds extends Checker {
     private static final class Transfer {
         private long successor;
         private long since;

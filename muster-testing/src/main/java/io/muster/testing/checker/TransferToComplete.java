@@ -5,7 +5,7 @@ import io.muster.raft.Message;
 import java.util.List;
 
 /** E4: only a node that holds the leader's whole log durably is told to lead without a timeout. */
-final class TransferToComplete implements Checker {
+final class TransferToComplete extends Checker {
     private final List<? extends NodeView> nodes;
 
     TransferToComplete(List<? extends NodeView> nodes) {

@@ -5,7 +5,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 
 /** S11: no message leaves before its term is durable, and none that claims a vote before that vote is. */
-final class VoteDurable implements Checker {
+final class VoteDurable extends Checker {
     @Override
     public String id() {
         return "S11";

@@ -7,7 +7,7 @@ import io.muster.raft.Role;
  * S24: who does not vote neither campaigns nor wins. That others do not count it for a commit, a vote or a read is
  * looked at where those are checked (S7, E3, RD2).
  */
-final class VotersOnly implements Checker {
+final class VotersOnly extends Checker {
     @Override
     public String id() {
         return "S24";

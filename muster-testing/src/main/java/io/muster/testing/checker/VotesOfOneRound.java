@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * a round of pre-votes that a majority of the voters has granted, a leader has its own durable vote and, with it, a
  * majority in the very round of its campaign, and an answer moves nobody who is no candidate.
  */
-final class VotesOfOneRound implements Checker {
+final class VotesOfOneRound extends Checker {
     /** One round of questions and who has granted it. */
     private static final class Round {
         private long term;

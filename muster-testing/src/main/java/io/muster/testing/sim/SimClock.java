@@ -47,13 +47,15 @@ public final class SimClock implements InstantSource {
     }
 
     long nanoTime() {
-        return base + (scheduler.now() - since) * ratePermille * NANOS / 1_000;
+        // a thousandth of a microsecond is a nanosecond
+        return base + (scheduler.now() - since) * ratePermille;
     }
 
     /** True microseconds until the monotonic clock has gone on by some nanoseconds, rounded up. */
     long micros(long nanos) {
         long bounded = Math.min(nanos, Long.MAX_VALUE / 2_000);
-        return Math.max(1, (bounded * 1_000 / ratePermille + NANOS - 1) / NANOS);
+        long exact = ratePermille == 1_000 ? bounded : bounded * 1_000 / ratePermille;
+        return Math.max(1, (exact + NANOS - 1) / NANOS);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.testing.sim;
 
 import io.muster.Consistency;
 import io.muster.raft.Effect;
+import io.muster.raft.Entry;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Membership;
@@ -11,6 +12,7 @@ import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
+import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.Journal;
 import io.muster.testing.checker.Ledger;
 import io.muster.testing.checker.NodeView;
@@ -39,6 +41,8 @@ final class SimReplica implements NodeView {
 
     private final SimNode node;
     private final SimGroup group;
+    private final long key;
+    private final Checkers checkers;
     private final Journal journal;
     private @Nullable ReplicaConfig config;
     private Status status = NOTHING;
@@ -52,6 +56,8 @@ final class SimReplica implements NodeView {
     SimReplica(SimNode node, SimGroup group) {
         this.node = node;
         this.group = group;
+        this.key = node.key();
+        this.checkers = group.checkers();
         this.journal = new Journal(group.committed());
     }
 
@@ -93,7 +99,7 @@ final class SimReplica implements NodeView {
         status = first;
         before = first;
         given = null;
-        group.checkers().started(this);
+        checkers.started(this);
     }
 
     void stepping(Input input) {
@@ -101,7 +107,7 @@ final class SimReplica implements NodeView {
         if (input instanceof Input.Tick(long now)) {
             tick = now;
         }
-        group.checkers().stepping(this, input);
+        checkers.stepping(this, input);
         if (!(input instanceof Input.Tick)) {
             node.note(input);
         }
@@ -115,7 +121,7 @@ final class SimReplica implements NodeView {
                 throw new InvariantViolation(idOf(halt.reason()), name() + " halted: " + halt.reason());
             }
             if (effect instanceof Write write) {
-                group.checkers().writing(this, write);
+                checkers.writing(this, write);
                 journal.issue(write);
             }
         }
@@ -125,7 +131,7 @@ final class SimReplica implements NodeView {
         if (rested != rests() && status.role() == Role.LEADER) {
             node.count(rested ? "silence: ended" : "silence: begun");
         }
-        group.checkers().stepped(this);
+        checkers.stepped(this);
         node.world().trace().step(node.scheduler().now(), node.index(), input, status);
         for (int i = 0; i < effects.size(); i++) {
             Effect effect = effects.get(i);
@@ -151,7 +157,7 @@ final class SimReplica implements NodeView {
             case Effect.Fetch fetch -> node.count("fetches");
             case Effect.FetchSnapshot fetch -> node.count("snapshots asked for");
             case Effect.Restore restore -> {
-                group.checkers().restoring(this, restore.mark());
+                checkers.restoring(this, restore.mark());
                 node.count("snapshots installed");
             }
             case Effect.Distrust lost -> node.count("voters that had lost entries");
@@ -159,9 +165,8 @@ final class SimReplica implements NodeView {
             case Effect.RefuseRequest refused ->
                 node.count("changes and transfers refused: "
                         + refused.refusal().getClass().getSimpleName());
-            case Effect.Apply apply ->
-                apply.entries().forEach(entry -> group.checkers().applying(this, entry));
-            case Effect.AnswerRead answer -> group.checkers().answering(this, answer.read(), answer.index());
+            case Effect.Apply apply -> applying(apply.entries());
+            case Effect.AnswerRead answer -> checkers.answering(this, answer.read(), answer.index());
             case Effect.RefuseRead refused -> node.count("reads refused");
             case Effect.RefuseProposal refused ->
                 node.count("proposals refused: " + refused.refusal().getClass().getSimpleName());
@@ -181,27 +186,33 @@ final class SimReplica implements NodeView {
         }
     }
 
+    private void applying(List<Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            checkers.applying(this, entries.get(i));
+        }
+    }
+
     void reading(long index, long applied) {
-        group.checkers().reading(this, index, applied);
+        checkers.reading(this, index, applied);
     }
 
     /** Callers run beside the steps of the loop, so what breaks here would end a future only. */
     void known(Consistency level) {
-        node.guarded(() -> group.checkers().known(this, level));
+        node.guarded(() -> checkers.known(this, level));
     }
 
     void sending(Message message) {
-        group.checkers().sending(this, message);
+        checkers.sending(this, message);
     }
 
     void forced(long sequence) {
         journal.forced(sequence);
-        group.checkers().forced(this);
+        checkers.forced(this);
     }
 
     @Override
     public long key() {
-        return node.key();
+        return key;
     }
 
     @Override

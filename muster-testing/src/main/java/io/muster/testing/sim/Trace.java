@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Trace {
     private static final int OF_EACH = 10;
-    private static final int KEPT = Math.max(500, Integer.getInteger("muster.sim.shown", 150));
+    // a power of two
+    private static final int KEPT =
+            2 * Integer.highestOneBit(Math.max(500, Integer.getInteger("muster.sim.shown", 150)));
 
     private static final class Ring {
         private final long[] times = new long[KEPT];
@@ -136,7 +138,7 @@ public final class Trace {
      */
     public void note(long time, int node, Object event) {
         Ring ring = rings[node];
-        int at = ring.count++ % KEPT;
+        int at = ring.count++ & (KEPT - 1);
         ring.times[at] = time;
         ring.numbers[at] = number++;
         ring.events[at] = event;
