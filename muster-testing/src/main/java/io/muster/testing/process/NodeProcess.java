@@ -1,6 +1,9 @@
 package io.muster.testing.process;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +108,7 @@ public final class NodeProcess {
         }
         try {
             Files.createDirectories(output.toAbsolutePath().getParent());
-            outputBefore = Files.exists(output) ? Files.size(output) : 0;
+            outputBefore = printedBytes();
             Process started = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
@@ -235,7 +238,8 @@ public final class NodeProcess {
 
     private void signal(String name) {
         try {
-            String unused = run("kill", "-" + name, pid(process()));
+            // that of the shell: small systems have no program of this name
+            String unused = run("sh", "-c", "kill -s " + name + " \"$0\"", pid(process()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot send " + name + " to node " + id, e);
         }
@@ -281,22 +285,67 @@ public final class NodeProcess {
     /**
      * What this life of the node has printed.
      *
-     * @return text since the last start, its last 64 KiB if it is longer
+     * @return text since the last start, its last 64 KiB if it is longer; {@link #firstLine(String)} searches all
      */
     public String printed() {
         return tail(outputBefore);
     }
 
+    /**
+     * Where what it prints from now on begins.
+     *
+     * @return bytes that all its lives have printed so far, for {@link #firstLine(String, long)}
+     */
+    public long printedBytes() {
+        try {
+            return Files.exists(output) ? Files.size(output) : 0;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /**
+     * Searches all that this life of the node has printed, however much that is.
+     *
+     * @param text a part of one line
+     * @return the first line with it, empty if there is none yet
+     */
+    public Optional<String> firstLine(String text) {
+        return firstLine(text, outputBefore);
+    }
+
+    /**
+     * Searches all that it has printed since some moment, however much that is.
+     *
+     * @param text a part of one line
+     * @param since what {@link #printedBytes()} said at that moment
+     * @return the first line with it, empty if there is none yet
+     */
+    public Optional<String> firstLine(String text, long since) {
+        return lines(line -> line.contains(text), since, 1).stream().findFirst();
+    }
+
     /** The first lines, of any life, in which a pattern is found. */
     List<String> printedLines(Pattern pattern) {
-        // any byte is a character of this set: a killed process may leave half of one
-        try (Stream<String> lines = Files.lines(output, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> pattern.matcher(line).find())
-                    .limit(LINES_MAX)
+        return lines(pattern.asPredicate(), 0, LINES_MAX);
+    }
+
+    private List<String> lines(Predicate<String> wanted, long from, int most) {
+        try (InputStream in = Files.newInputStream(output)) {
+            in.skipNBytes(from);
+            // this reader replaces what is no text: a killed process may leave half of a character
+            return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))
+                    .lines()
+                    .filter(wanted)
+                    .limit(most)
                     .toList();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read what node " + id + " has printed", e);
+            throw unreadable(e);
         }
+    }
+
+    private UncheckedIOException unreadable(IOException cause) {
+        return new UncheckedIOException("cannot read what node " + id + " has printed", cause);
     }
 
     /** The end of what it has printed in any life. */

@@ -2,6 +2,7 @@ package io.muster.testing.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +86,23 @@ class NodeProcessTest {
         assertTrue(first.startsWith("life ") && second.startsWith("life "), first + second);
         assertEquals(first + second, node.tail());
         assertEquals(OptionalInt.of(0), node.exitCode());
+    }
+
+    @Test
+    void aLineIsFoundHoweverMuchWasPrintedAroundIt() {
+        String noise = "yes noise | head -n 20000; ";
+        NodeProcess node = node(noise + "echo life $$; " + noise);
+        node.start();
+        assertTrue(node.ended(PATIENCE));
+        String first = node.firstLine("life").orElseThrow();
+        long between = node.printedBytes();
+        assertEquals(Optional.empty(), node.firstLine("life", between));
+        node.start();
+        assertTrue(node.ended(PATIENCE));
+        String second = node.firstLine("life", between).orElseThrow();
+        assertNotEquals(first, second);
+        assertEquals(Optional.of(second), node.firstLine("life"));
+        assertEquals(Optional.of(first), node.firstLine("life", 0));
     }
 
     /** What the test below runs in a JVM of its own: starts a node, tells its pid, and ends without a word to it. */

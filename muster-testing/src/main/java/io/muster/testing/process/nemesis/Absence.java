@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  */
 public record Absence(String node, int writes) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Pattern FETCHED = Pattern.compile("fetched a snapshot of group \\S+ at .*?index=(\\d+)");
+    private static final String SNAPSHOT = "fetched a snapshot of group ";
+    private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
     /** Each part of them must be acknowledged within the patience for a few. */
     private static final int PART = 100;
 
@@ -38,7 +39,7 @@ public record Absence(String node, int writes) implements Nemesis {
         victim.start();
         scene.cluster().awaitReady(victim);
         long millis = (System.nanoTime() - begun) / 1_000_000;
-        Matcher fetched = FETCHED.matcher(victim.printed());
+        Matcher fetched = FETCHED.matcher(victim.firstLine(SNAPSHOT).orElse(""));
         Scene.demand(fetched.find(), "node " + node + " has fetched no snapshot: " + writes + " writes are too few");
         long covered = Long.parseLong(fetched.group(1));
         long applied = Long.parseLong(victim.status().field("appliedIndex"));

@@ -42,9 +42,9 @@ public record FlippedBit(double part) implements Nemesis {
         Path aside = victim.data().resolve("damaged-1");
         boolean repaired = Files.exists(aside);
         if (repaired) {
-            String said = victim.printed();
             Scene.demand(
-                    said.contains(name) && said.contains(" at offset "),
+                    victim.firstLine(name).isPresent()
+                            && victim.firstLine(" at offset ").isPresent(),
                     "node " + victim.id() + " does not name the damage at " + where);
             Scene.demand(
                     segment.isIn(aside.resolve("log")), "node " + victim.id() + " has changed the damaged " + name);

@@ -47,16 +47,15 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         }
         NodeProcess victim = scene.cluster().leader();
         Path ballast = diskOf(victim).orElseThrow().directory().resolve("ballast");
-        int before = victim.printed().length();
+        long before = victim.printedBytes();
         fill(ballast);
         Duration gap;
         try {
             Duration unused = scene.progress().takeGap();
             // its log still has a segment or two
-            Await.until(
-                    "node " + victim.id() + " has handed over",
-                    PATIENCE,
-                    () -> victim.printed().indexOf("LeadershipTransferred[", before) >= 0);
+            Await.until("node " + victim.id() + " has handed over", PATIENCE, () -> victim.firstLine(
+                            "LeadershipTransferred[", before)
+                    .isPresent());
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
             scene.progress().await(Target.WRITES);
             gap = scene.progress().takeGap();

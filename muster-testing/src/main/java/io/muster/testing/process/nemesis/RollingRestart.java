@@ -46,7 +46,8 @@ public record RollingRestart() implements Nemesis {
         Duration before = scene.progress().takeGap();
         Scene.demand(node.stop(PATIENCE), "node " + node.id() + " does not end by SIGTERM");
         Scene.demand(
-                !leads || node.printed().contains(HANDED_OVER), "node " + node.id() + " led and has not handed over");
+                !leads || node.firstLine(HANDED_OVER).isPresent(),
+                "node " + node.id() + " led and has not handed over");
         scene.progress().await(Target.WRITES);
         Duration stopped = scene.progress().takeGap();
         node.start();

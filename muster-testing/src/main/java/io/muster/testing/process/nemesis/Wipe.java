@@ -39,10 +39,8 @@ public record Wipe(String node) implements Nemesis {
         Scene.demand(files > 0 && !Files.exists(victim.data()), "node " + node + " had no data to lose");
         scene.progress().await(Target.WRITES);
         long begun = System.nanoTime();
-        Map<NodeProcess, Integer> since = new HashMap<>();
-        scene.cluster()
-                .others(victim)
-                .forEach(other -> since.put(other, other.printed().length()));
+        Map<NodeProcess, Long> since = new HashMap<>();
+        scene.cluster().others(victim).forEach(other -> since.put(other, other.printedBytes()));
         victim.start();
         awaitRole(since, "LEARNER");
         awaitRole(since, "VOTER");
@@ -53,10 +51,11 @@ public record Wipe(String node) implements Nemesis {
     }
 
     /** Told since then: it may not be the first time that this node is wiped. */
-    private void awaitRole(Map<NodeProcess, Integer> since, String role) {
+    private void awaitRole(Map<NodeProcess, Long> since, String role) {
         String told = "node=" + node + ", role=" + role + "]";
         Await.until("somebody tells: " + told, PATIENCE, () -> since.entrySet().stream()
-                .anyMatch(other -> other.getKey().printed().indexOf(told, other.getValue()) >= 0));
+                .anyMatch(other ->
+                        other.getKey().firstLine(told, other.getValue()).isPresent()));
     }
 
     static int delete(Path directory) {
