@@ -23,14 +23,14 @@ public final class Caller {
     private int failures;
     private long served;
 
-    Caller(int number, List<NodeProcess> nodes, boolean follows, Duration patience, Progress progress) {
+    Caller(int number, List<NodeProcess> nodes, int home, boolean follows, Duration patience, Progress progress) {
         this.number = number;
         this.nodes = nodes;
         this.follows = follows;
         this.patience = patience;
         this.progress = progress;
         this.random = new java.util.SplittableRandom(number);
-        this.at = number % nodes.size();
+        this.at = home;
     }
 
     /**
@@ -42,7 +42,7 @@ public final class Caller {
         return number;
     }
 
-    /** How many of its calls the service has answered, be it with a no. */
+    /** How many of its calls have succeeded. A no does not count: that is also what a mistyped path gets. */
     long served() {
         return served;
     }
@@ -80,7 +80,7 @@ public final class Caller {
         NodeProcess node = nodes.get(at);
         Answer answer = request.apply(node.http().within(patience));
         progress.answered(node, answer);
-        served += answer.verdict() == Verdict.OK || answer.verdict() == Verdict.DECLINED ? 1 : 0;
+        served += answer.ok() ? 1 : 0;
         if (answer.verdict() == Verdict.OK || answer.verdict() == Verdict.DECLINED) {
             failures = 0;
             return answer;

@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
  * the callers, waits for a healthy cluster and checks everything.
  *
  * <p>Fails if an answer was not one that the contract knows, if no fault happened and none was skipped, if no write was
- * acknowledged, if a node has printed the trace of a programming error, if one says that it is ready and knows no
- * quorum, if a workload finds a contradiction, if the digests of the nodes differ, or if a node does not give back
- * threads and descriptors. Every failure shows the end of what each node has printed, and names the files with the
- * {@linkplain Workload#history() histories}; those are kept also when all is well.
+ * acknowledged or no call of some workload has succeeded, if a node has printed the trace of a programming error, if
+ * one says that it is ready and knows no quorum, if a workload finds a contradiction, if the digests of the nodes
+ * differ, or if a node does not give back threads and descriptors. Every failure shows the end of what each node has
+ * printed, and names the files with the {@linkplain Workload#history() histories}; those are kept also when all is
+ * well.
  */
 public final class Run implements AutoCloseable {
     private static final int WRITES_BETWEEN_FAULTS = 50;
@@ -40,7 +41,7 @@ public final class Run implements AutoCloseable {
     private final List<Workload> workloads;
     private final Progress progress = new Progress();
     private final List<Thread> threads = new ArrayList<>();
-    // how many calls of each workload were answered
+    // how many calls of each workload have succeeded
     private final Map<String, Long> served = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
     private final Map<String, Integer> faults = new TreeMap<>();
@@ -54,7 +55,8 @@ public final class Run implements AutoCloseable {
     /**
      * How hard the callers work.
      *
-     * @param callers how many; the last two go to whichever node answers, the others each to one node
+     * @param callers how many; the last two go to whichever node answers, the others each to one node. With
+     *     two more than workloads times nodes, each workload has a caller at each node
      * @param pause of each caller between two steps
      * @param patience for an answer
      * @param seed of the choices of the faults
@@ -105,7 +107,8 @@ public final class Run implements AutoCloseable {
         Run run = new Run(name, cluster, workloads, load.seed(), leaks);
         for (int i = 0; i < load.callers(); i++) {
             boolean follows = i >= load.callers() - 2;
-            Caller caller = new Caller(i, cluster.nodes(), follows, load.patience(), run.progress);
+            int home = homeOf(i, workloads.size(), cluster.nodes().size());
+            Caller caller = new Caller(i, cluster.nodes(), home, follows, load.patience(), run.progress);
             Workload workload = workloads.get(i % workloads.size());
             run.go("caller-" + i, "workload " + workload.name(), () -> run.call(workload, caller, load.pause()));
         }
@@ -114,6 +117,11 @@ public final class Run implements AutoCloseable {
             cluster.nodes().forEach(node -> run.go("watch-" + node.id(), "readiness", () -> watch.watch(node)));
         }
         return run;
+    }
+
+    /** The callers of one workload stand at one node after the other, also if there are as many workloads as nodes. */
+    static int homeOf(int caller, int workloads, int nodes) {
+        return (caller / workloads + caller % workloads) % nodes;
     }
 
     private void go(String thread, String what, Runnable work) {
@@ -247,7 +255,7 @@ public final class Run implements AutoCloseable {
         Scene.demand(progress.writes() > 0, "no write was acknowledged");
         workloads.forEach(workload -> Scene.demand(
                 served.getOrDefault(workload.name(), 0L) > 0,
-                "no call of the workload '" + workload.name() + "' was answered, so it shows nothing"));
+                "no call of the workload '" + workload.name() + "' has succeeded, so it shows nothing"));
         Scene.demand(
                 !faults.isEmpty() || !skipped.isEmpty(),
                 "no fault has happened, and none was skipped: the run shows nothing");

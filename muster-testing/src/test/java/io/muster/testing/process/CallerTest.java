@@ -22,7 +22,7 @@ class CallerTest {
 
     private Caller caller(boolean follows) {
         List<NodeProcess> nodes = List.of(node("n1"), node("n2"));
-        return new Caller(0, nodes, follows, Duration.ofSeconds(1), progress);
+        return new Caller(0, nodes, 0, follows, Duration.ofSeconds(1), progress);
     }
 
     private static NodeProcess node(String id) {

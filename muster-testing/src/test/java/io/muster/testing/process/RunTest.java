@@ -12,9 +12,11 @@ import io.muster.testing.process.nemesis.FullDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -65,6 +67,22 @@ class RunTest {
         }
     }
 
+    /** Asks for what is not there, and has nothing to check. */
+    private record Mistyped() implements Workload {
+        @Override
+        public String name() {
+            return "mistyped";
+        }
+
+        @Override
+        public void step(Caller caller) {
+            Answer unused = caller.read(node -> node.get("/mistyped"));
+        }
+
+        @Override
+        public void check(ProcessCluster cluster) {}
+    }
+
     /** Does nothing and says so; the callers go on for a while before it. */
     private record Calm() implements Nemesis {
         @Override
@@ -79,8 +97,12 @@ class RunTest {
     }
 
     private Report run(Fault fault, List<Nemesis> nemeses) {
+        return run(fault, nemeses, List.of(new Writes()));
+    }
+
+    private Report run(Fault fault, List<Nemesis> nemeses, List<Workload> workloads) {
         try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(1, directory, TinyService.command(fault));
-                Run run = Run.start("a run", cluster, LOAD, List.of(new Writes()), PACE, PATIENCE)) {
+                Run run = Run.start("a run", cluster, LOAD, workloads, PACE, PATIENCE)) {
             nemeses.forEach(run::strike);
             run.progress().await(1);
             return run.finish();
@@ -112,6 +134,29 @@ class RunTest {
             String said = failure(fault, List.of(new Calm(), new Calm()));
             assertTrue(said.contains("gives back what it took"), said);
             assertTrue(said.contains("history: " + history()), said);
+        }
+    }
+
+    @Test
+    void aWorkloadThatIsAlwaysToldNoFailsTheRun() {
+        AssertionError failure = assertThrows(
+                AssertionError.class,
+                () -> run(Fault.NONE, List.of(new Calm()), List.of(new Writes(), new Mistyped())));
+        assertTrue(
+                String.valueOf(failure.getMessage()).contains("no call of the workload 'mistyped' has succeeded"),
+                failure::toString);
+    }
+
+    @Test
+    void eachWorkloadGetsACallerAtEachNode() {
+        for (int nodes = 1; nodes <= 5; nodes++) {
+            for (int workloads = 1; workloads <= 6; workloads++) {
+                Set<List<Integer>> pairs = new HashSet<>();
+                for (int caller = 0; caller < workloads * nodes; caller++) {
+                    pairs.add(List.of(caller % workloads, Run.homeOf(caller, workloads, nodes)));
+                }
+                assertEquals(workloads * nodes, pairs.size(), pairs::toString);
+            }
         }
     }
 

@@ -73,6 +73,9 @@ final class TinyService {
         if (request.startsWith("POST")) {
             leak(fault);
         }
+        if (request.startsWith("GET /mistyped")) {
+            return text("404 Not Found", "{}");
+        }
         if (request.startsWith("GET /value") && fault == Fault.IS_NOT_READY) {
             return text("503 Service Unavailable", "{\"code\":\"MUSTER-0102\",\"outcome\":\"DEFINITE\"}");
         }
