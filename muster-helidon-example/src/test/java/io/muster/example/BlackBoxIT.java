@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BlackBoxIT {
     private static final Duration USUAL = Duration.ofSeconds(30);
     private static final Duration ONCE = Duration.ZERO;
+    /** Each of the five workloads has a caller at each node, so whichever is struck, it is asked for everything. */
+    private static final Run.Load LOAD = new Run.Load(17, Duration.ofMillis(30), Duration.ofSeconds(2), 1);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -41,7 +43,7 @@ class BlackBoxIT {
 
     private void run(String name, Duration time, List<? extends Nemesis> nemeses) {
         try (ProcessCluster cluster = ProcessCluster.start(3, directory, ExampleNodes.command());
-                Run run = Run.start(name, cluster, Run.Load.USUAL, Workloads.all())) {
+                Run run = Run.start(name, cluster, LOAD, Workloads.all())) {
             run.strikeFor(time, nemeses);
             Report report = run.finish();
             System.out.println(report);

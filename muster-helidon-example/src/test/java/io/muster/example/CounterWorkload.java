@@ -47,8 +47,7 @@ final class CounterWorkload implements Workload {
         for (NodeProcess node : cluster.nodes()) {
             sums.forEach((counter, sum) -> {
                 Recorder.Call call = recorder.call(-1, "get", counter);
-                Answer answer = node.http().get("/counters/" + counter);
-                Workloads.settleRead(call, answer, "0");
+                Answer answer = Workloads.scan(call, node, "/counters/" + counter, "0");
                 Scene.demand(
                         answer.field("value").equals(sum.toString()),
                         "counter " + counter + " should be " + sum + ", says " + node.id() + ": " + answer);

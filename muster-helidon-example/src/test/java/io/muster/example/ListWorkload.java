@@ -62,8 +62,7 @@ final class ListWorkload implements Workload {
             Set<String> found = new HashSet<>();
             for (int number = 0; number < next.get(); number += ELEMENTS_PER_LIST) {
                 Recorder.Call call = recorder.call(-1, "read", list(number));
-                Answer list = node.http().get("/kv/" + list(number));
-                Workloads.settleRead(call, list, "");
+                Answer list = Workloads.scan(call, node, "/kv/" + list(number), "");
                 List<String> elements = list.code() == 404
                         ? List.of()
                         : Arrays.asList(list.field("value").split(","));

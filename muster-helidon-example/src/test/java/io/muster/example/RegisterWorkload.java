@@ -7,6 +7,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Caller;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.process.Scene;
 import io.muster.testing.process.Workload;
 import java.util.Map;
 import java.util.Optional;
@@ -69,11 +70,12 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public void check(ProcessCluster cluster) {
+        Scene.demand(!seen.isEmpty(), "no value was ever read");
         for (NodeProcess node : cluster.nodes()) {
             for (int number = 0; number < next.get(); number += CALLS_PER_REGISTER) {
                 String register = "r" + number / CALLS_PER_REGISTER;
                 Recorder.Call call = recorder.call(-1, "get", register);
-                Workloads.settleRead(call, node.http().get("/kv/" + register), null);
+                Answer unused = Workloads.scan(call, node, "/kv/" + register, null);
             }
         }
         Workloads.demandLinearizable(Models.keyValue(), recorder);

@@ -4,6 +4,8 @@ import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.process.Answer;
+import io.muster.testing.process.NodeProcess;
+import io.muster.testing.process.Scene;
 import io.muster.testing.process.Workload;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,16 @@ final class Workloads {
         } else {
             call.failed();
         }
+    }
+
+    /** Reads an object at the end. That must be answered: else what was lost last would be missed by nobody. */
+    static Answer scan(Recorder.Call call, NodeProcess node, String path, @Nullable String absent) {
+        Answer answer = node.http().get(path);
+        Scene.demand(
+                answer.ok() || answer.code() == 404,
+                "at the end " + node.id() + " answers " + path + " with " + answer);
+        settleRead(call, answer, absent);
+        return answer;
     }
 
     /** Demands that one order explains everything that the callers of one kind of object were told. */
