@@ -143,6 +143,16 @@ class DifferingReplicasTest {
     }
 
     @Test
+    void theLastCallOfALoopIsComparedThoughNobodyWaitsForIt() {
+        SimFailure found = assertThrows(SimFailure.class, () -> {
+            try (Sim sim = Sim.open(1, 3, Visits.class)) {
+                sim.bean(sim.leader(), Visits.class).visit("anna");
+            }
+        });
+        assertNames(found, "Visits.visit(", "the state of bean Visits on n");
+    }
+
+    @Test
     void aClockOfMillisecondsIsFoundAtOnce() {
         for (int i = 0; i < 5; i++) {
             try (Sim sim = Sim.open(1, 3, Stamps.class)) {

@@ -57,6 +57,8 @@ public final class Sim implements AutoCloseable {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final Settings settings;
     private final Supplier<String> command;
+    // without JUnit nobody else makes the last comparison; after a broken invariant it would say the same again
+    private boolean finishesAtClose;
 
     private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
         if (nodes < 1 || nodes > NODES_MAX) {
@@ -81,15 +83,17 @@ public final class Sim implements AutoCloseable {
      * @param seed what everything random comes from; {@code -Dmuster.sim.seed} takes its place, to repeat a failure
      * @param nodes how many, 1 to 9
      * @param beans classes of the application; none to let the container look for them
-     * @return the cluster, all applications started
+     * @return the cluster, all applications started; {@link #close} compares what is still on its way to followers
      */
     public static Sim open(long seed, int nodes, Class<?>... beans) {
-        return open(
+        Sim sim = open(
                 Replay.asked(Long.getLong("muster.sim.seed", seed)),
                 nodes,
                 Beans.named(List.of(beans)),
                 Map.of(),
                 TestCommand::ofCaller);
+        sim.finishesAtClose = true;
+        return sim;
     }
 
     /** The same with the line that runs the test again. */
@@ -406,7 +410,7 @@ public final class Sim implements AutoCloseable {
     void check() {
         InvariantViolation found = witness.disagreement();
         if (found != null) {
-            throw new SimFailure(report(String.valueOf(found.getMessage())), found);
+            throw broken(found);
         }
     }
 
@@ -424,8 +428,13 @@ public final class Sim implements AutoCloseable {
         try {
             work.run();
         } catch (InvariantViolation e) {
-            throw new SimFailure(report(String.valueOf(e.getMessage())), e);
+            throw broken(e);
         }
+    }
+
+    private SimFailure broken(InvariantViolation found) {
+        finishesAtClose = false;
+        return new SimFailure(report(String.valueOf(found.getMessage())), found);
     }
 
     /** What, when, how to see it again, and what happened last. */
@@ -435,9 +444,25 @@ public final class Sim implements AutoCloseable {
                 + world.trace().columns(EVENTS_SHOWN);
     }
 
-    /** Ends all applications, as by a crash: no time passes. */
+    /**
+     * Ends all applications, as by a crash. A cluster of {@link #open} in which no invariant was broken gets a
+     * last second before, as that of a {@link MusterTest} does, so that the last entries are compared as well.
+     *
+     * @throws SimFailure if replicas turn out to differ; the applications are ended all the same
+     */
     @Override
     public void close() {
+        try {
+            if (finishesAtClose) {
+                finishesAtClose = false;
+                finish();
+            }
+        } finally {
+            end();
+        }
+    }
+
+    private void end() {
         for (Machine machine : machines.values()) {
             machine.node().crash(SimDisk.Loss.NONE);
             machine.close();
