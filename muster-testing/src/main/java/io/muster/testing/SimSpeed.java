@@ -3,13 +3,11 @@ package io.muster.testing;
 import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.Locale;
 
 /**
  * How fast simulations are: five whole nodes, 100 writes a second through all of them in turn, every invariant checked,
- * in one thread. Prints simulated seconds for each second of processor time. As a program:
+ * in one thread. Prints simulated seconds for each real second, the pauses of the collector included. As a program:
  * {@code java -cp ... io.muster.testing.SimSpeed [SIMULATED_SECONDS]}.
  */
 public final class SimSpeed {
@@ -23,7 +21,7 @@ public final class SimSpeed {
     /**
      * What was measured.
      *
-     * @param seconds simulated seconds for each second of processor time
+     * @param seconds simulated seconds for each real second
      * @param work what happened meanwhile
      */
     public record Measure(double seconds, String work) {
@@ -56,14 +54,13 @@ public final class SimSpeed {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES.withNodes(NODES));
         Caller caller = cluster.caller();
         write(cluster, caller, warm);
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long events = cluster.world().scheduler().ran();
         long checks = cluster.world().checks();
         long frames = cluster.world().network().framesSent();
         long acknowledged = cluster.oracle().acknowledged();
-        long started = threads.getCurrentThreadCpuTime();
+        long started = System.nanoTime();
         write(cluster, caller, seconds);
-        double took = Math.max(1, threads.getCurrentThreadCpuTime() - started) / 1e9;
+        double took = Math.max(1, System.nanoTime() - started) / 1e9;
         long writes = cluster.oracle().acknowledged() - acknowledged;
         cluster.converge();
         return new Measure(
