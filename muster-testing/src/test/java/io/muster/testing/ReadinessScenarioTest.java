@@ -10,6 +10,8 @@ import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that lacks what was committed long ago is not ready, not for a millisecond. */
 class ReadinessScenarioTest {
@@ -19,7 +21,11 @@ class ReadinessScenarioTest {
     private final SimNode behind = cluster.otherThan(leader);
 
     private boolean ready() {
-        return Objects.requireNonNull(behind.node()).status("default").ready();
+        return ready(behind);
+    }
+
+    private static boolean ready(SimNode node) {
+        return Objects.requireNonNull(node.node()).status("default").ready();
     }
 
     /** It hears what is committed, as far as it hears anything, and gets no entries. */
@@ -42,6 +48,17 @@ class ReadinessScenarioTest {
         cluster.world().network().clearFilters();
         cluster.await("it to be ready again", 3_000, this::ready);
         cluster.converge();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void notTwoElectionTimeoutsAfterItWasCutOffWhileItWorked(boolean leads) {
+        SimNode alone = leads ? leader : behind;
+        cluster.insist(caller.write(alone, 0), alone);
+        assertTrue(ready(alone));
+        cluster.isolate(alone);
+        cluster.run(2 * cluster.world().options().electionMicros() / 1_000);
+        assertFalse(ready(alone));
     }
 
     @Test
