@@ -134,8 +134,13 @@ public final class DiskDamage {
     public Optional<Place> proven(SplittableRandom random) {
         List<Place> places = new ArrayList<>();
         for (String name : segments()) {
-            for (SimFile.Landed write : demand(name).landed()) {
-                if (write.epoch() < disk.epoch()) {
+            List<SimFile.Landed> landed = demand(name).landed();
+            List<SimFile.Landed> newest = landed.stream()
+                    .filter(write -> write.epoch() >= disk.epoch())
+                    .toList();
+            for (SimFile.Landed write : landed) {
+                // in a segment that is used again the last batch stands where older writes stood
+                if (newest.stream().noneMatch(each -> each.overlaps(write.position(), write.bytes()))) {
                     places.add(new Place(name, write.position(), write.bytes()));
                 }
             }

@@ -330,6 +330,23 @@ class SimDiskTest {
     }
 
     @Test
+    void aWriteInWhosePlaceTheLastBatchStandsIsNotDrawnForDamage() {
+        LogDevice.File file = durable(SEGMENT);
+        file.write(4096, bytes(1024, 1));
+        file.force();
+        file.write(4096, bytes(512, 2));
+        file.force();
+        file.write(4608, bytes(512, 3));
+        file.force();
+        SplittableRandom random = new SplittableRandom(3);
+        for (int i = 0; i < 50; i++) {
+            assertEquals(
+                    new DiskDamage.Place(SEGMENT, 4096, 512),
+                    disk.damage().proven(random).orElseThrow());
+        }
+    }
+
+    @Test
     @Tag("F12")
     void aWipedDirectoryIsEmptyForGood() {
         durable(SEGMENT);
