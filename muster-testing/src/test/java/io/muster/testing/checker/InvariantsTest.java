@@ -20,18 +20,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each invariant of the reliability page is checked by exactly one class, or waits for a feature in pending.txt; and
- * the table "What is checked" of the book says so.
- */
+/** Each invariant has exactly one checker class, and the table in the documentation names that class. */
 class InvariantsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/muster/testing");
     private static final Path BOOK = Path.of("../src/site/markdown/testing.md");
-    private static final Path PENDING = Path.of("src/test/resources/pending.txt");
     private static final Pattern ID = Pattern.compile("public String id\\(\\) \\{\\s+return \"([A-Z]+\\d+)\";");
     private static final Pattern ROW = Pattern.compile("\\| ([A-Z]+\\d+) \\| (`(\\w+)`|waits) \\| [^|]+ \\|");
-    private static final Pattern WAITS = Pattern.compile("((?:S|RD|E|O|L)\\d+) *\\|.*");
-    /** How many invariants the reliability page has of each kind; K9 is a demand of its own, on sessions. */
+    /** The number of invariants of each kind; K9 is the only one of its kind. */
     private static final Map<String, Integer> CATALOGUE = Map.of("S", 24, "RD", 6, "E", 8, "O", 10, "L", 9);
 
     private static Set<String> catalogue() {
@@ -56,17 +51,6 @@ class InvariantsTest {
         return found;
     }
 
-    private static Set<String> waiting() throws IOException {
-        TreeSet<String> found = new TreeSet<>();
-        for (String line : Files.readAllLines(PENDING)) {
-            Matcher waits = WAITS.matcher(line);
-            if (waits.matches()) {
-                found.add(waits.group(1));
-            }
-        }
-        return found;
-    }
-
     /** Rows of the book's table: the class, or "waits". */
     private static Map<String, String> table() throws IOException {
         Map<String, String> rows = new LinkedHashMap<>();
@@ -83,21 +67,18 @@ class InvariantsTest {
     }
 
     @Test
-    void eachInvariantHasOneClassOrWaitsForAFeature() throws IOException {
+    void eachInvariantHasOneClass() throws IOException {
         Map<String, List<String>> classes = classes();
-        Set<String> waiting = waiting();
         List<String> wrong = new ArrayList<>();
         for (String id : catalogue()) {
-            int count = classes.getOrDefault(id, List.of()).size() + (waiting.contains(id) ? 1 : 0);
+            int count = classes.getOrDefault(id, List.of()).size();
             if (count != 1) {
-                wrong.add(id + " has the classes " + classes.get(id)
-                        + (waiting.contains(id) ? " and waits" : " and does not wait") + " in pending.txt");
+                wrong.add(id + " has the classes " + classes.get(id));
             }
         }
         TreeSet<String> unknown = new TreeSet<>(classes.keySet());
-        unknown.addAll(waiting);
         unknown.removeAll(catalogue());
-        unknown.forEach(id -> wrong.add(id + " is no invariant of the reliability page"));
+        unknown.forEach(id -> wrong.add(id + " is not a known invariant"));
         assertEquals(List.of(), wrong);
     }
 
@@ -105,7 +86,6 @@ class InvariantsTest {
     void theBookNamesTheClassOfEachInvariant() throws IOException {
         Map<String, String> expected = new TreeMap<>();
         classes().forEach((id, names) -> expected.put(id, names.getFirst()));
-        waiting().forEach(id -> expected.put(id, "waits"));
         assertEquals(expected, new TreeMap<>(table()));
     }
 

@@ -72,23 +72,14 @@ class MutationGateTest {
         assertEquals(List.of(), alive, "mutants that nothing notices");
     }
 
-    /**
-     * Numbers of the catalogue of mutants: 76 that anybody could write, then the bugs that Muster itself once had, then
-     * those of rules that came later.
-     */
+    /** The number of mutants in mutants.txt, so that none is dropped unnoticed. */
     private static final int CATALOGUE = 175;
 
     @Test
-    void everyMutantOfTheCatalogueIsHuntedOrWaitsForItsFeature() throws IOException {
-        List<String> hunted = catalogue().stream().map(Mutant::id).toList();
-        List<String> waiting = Files.readAllLines(Path.of("src/test/resources/pending.txt")).stream()
-                .filter(line -> line.startsWith("MU"))
-                .map(line -> line.split("[ |]", 2)[0])
-                .toList();
-        List<String> both = new ArrayList<>(hunted);
-        both.addAll(waiting);
-        both.sort(byNumber());
-        assertEquals(IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MU" + n).toList(), both);
+    void mutantsAreNumberedWithoutGaps() throws IOException {
+        List<String> ids =
+                catalogue().stream().map(Mutant::id).sorted(byNumber()).toList();
+        assertEquals(IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MU" + n).toList(), ids);
     }
 
     private static Comparator<String> byNumber() {
