@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class Acquaintances implements Doorkeeper {
-    private static final Logger LOG = System.getLogger(Acquaintances.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final MusterConfig config;

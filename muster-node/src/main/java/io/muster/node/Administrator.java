@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * lost answer costs nothing but another question. Runs on the caller's thread.
  */
 final class Administrator implements Administration {
-    private static final Logger LOG = System.getLogger(Administrator.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
     /** Between two questions that were refused. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
@@ -76,11 +76,11 @@ final class Administrator implements Administration {
         Motion motion = Motion.members(changes);
         // the lasting ones first, the catalogue among them: what is created from then on begins with the new members
         boolean earlier = begun;
-        for (NodeParts.Unit unit : parts.table().lasting().values()) {
+        for (LocalGroup unit : parts.table().lasting().values()) {
             until(unit, motion, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
-        for (NodeParts.Unit unit : parts.groups().values()) {
+        for (LocalGroup unit : parts.groups().values()) {
             // those that have not taken this node in yet, or have let go of it, follow the catalogue by themselves
             if (parts.table().lasting().containsValue(unit) || hasLeft(unit)) {
                 continue;
@@ -131,7 +131,7 @@ final class Administrator implements Administration {
         change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, comes);
     }
 
-    private static boolean votes(NodeParts.Unit unit, String id) {
+    private static boolean votes(LocalGroup unit, String id) {
         Membership.Member member =
                 unit.driver().snapshot().status().membership().member(NodeKey.of(id));
         return member != null && member.standing() == Standing.VOTER;
@@ -145,13 +145,13 @@ final class Administrator implements Administration {
 
     @Override
     public void stepDown(String group, Duration timeout) {
-        NodeParts.Unit unit = unit(group);
+        LocalGroup unit = unit(group);
         long present = unit.driver().snapshot().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
         until(unit, Motion.leader(0), another, deadline(timeout), false);
     }
 
-    private NodeParts.Unit unit(String group) {
+    private LocalGroup unit(String group) {
         return parts.table().demand(group);
     }
 
@@ -161,8 +161,7 @@ final class Administrator implements Administration {
      *
      * @param earlier whether the same has begun in other groups
      */
-    private void until(
-            NodeParts.Unit unit, Motion motion, Predicate<Status> fulfilled, long deadline, boolean earlier) {
+    private void until(LocalGroup unit, Motion motion, Predicate<Status> fulfilled, long deadline, boolean earlier) {
         MusterException refusal = null;
         boolean begun = earlier;
         boolean heard = motion.changes().isEmpty();
@@ -216,7 +215,7 @@ final class Administrator implements Administration {
      * @param begun whether something may have begun, so that no failure may say that nothing has
      * @return index
      */
-    private long known(NodeParts.Unit unit, Motion motion, long deadline, boolean begun) {
+    private long known(LocalGroup unit, Motion motion, long deadline, boolean begun) {
         long patience = parts.config().timing().electionTimeout().toNanos();
         while (true) {
             long left = Math.max(0, deadline - parts.surroundings().nanoTime());
@@ -244,14 +243,14 @@ final class Administrator implements Administration {
         }
     }
 
-    private boolean hasLeft(NodeParts.Unit unit) {
+    private boolean hasLeft(LocalGroup unit) {
         Membership members = unit.driver().snapshot().status().committed();
         return !members.members().isEmpty()
                 && members.member(NodeKey.of(parts.config().node().id())) == null;
     }
 
     /** Whether this node was to be removed, and is. */
-    private boolean leaves(NodeParts.Unit unit, Motion motion) {
+    private boolean leaves(LocalGroup unit, Motion motion) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
         return motion.changes().contains(own) && hasLeft(unit);
     }
@@ -260,7 +259,7 @@ final class Administrator implements Administration {
         return seen.applied() >= known && fulfilled.test(seen);
     }
 
-    private static MembershipException unfinished(NodeParts.Unit unit, @Nullable MusterException refusal) {
+    private static MembershipException unfinished(LocalGroup unit, @Nullable MusterException refusal) {
         return new MembershipException(
                 MembershipException.Reason.UNFINISHED,
                 "it may have begun, and has not ended; the members are "
@@ -269,7 +268,7 @@ final class Administrator implements Administration {
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }
 
-    private Reply ask(NodeParts.Unit unit, Motion motion, long nanos) {
+    private Reply ask(LocalGroup unit, Motion motion, long nanos) {
         CallFuture<Boolean> begun = new CallFuture<>(parts.surroundings());
         Steward.Answer answer = refusal -> {
             if (refusal == null) {

@@ -28,9 +28,6 @@ import java.util.function.Supplier;
  * {@link #version} was when it was asked for.
  */
 final class Catalogue implements StateMachine<Catalogue.Order, Catalogue.Answer> {
-    /** Group that it is the state of. */
-    static final String GROUP = "muster-groups";
-
     private static final long IDS = 1L << 31;
 
     /** What is asked of it. */

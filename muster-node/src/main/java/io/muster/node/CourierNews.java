@@ -15,7 +15,7 @@ import java.lang.System.Logger.Level;
  */
 record CourierNews(Mailbox<LoopEvent> events, Mailbox<Request> requests, NodePorts node)
         implements SnapshotCourier.Outlets {
-    private static final Logger LOG = System.getLogger(CourierNews.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     @Override
     public void send(long peer, Call call) {

@@ -81,10 +81,10 @@ abstract sealed class CourierTask extends Mailbox.Item {
     static final class Save extends CourierTask {
         final int group;
         final SnapshotMark mark;
-        final SnapshotTaker.Due due;
+        final SnapshotProgress due;
         final StateWriter state;
 
-        Save(int group, SnapshotMark mark, SnapshotTaker.Due due, StateWriter state) {
+        Save(int group, SnapshotMark mark, SnapshotProgress due, StateWriter state) {
             this.group = group;
             this.mark = mark;
             this.due = due;
@@ -96,10 +96,10 @@ abstract sealed class CourierTask extends Mailbox.Item {
     static final class Finish extends CourierTask {
         final int group;
         final SnapshotMark mark;
-        final SnapshotTaker.Due due;
+        final SnapshotProgress due;
         final SnapshotWriter written;
 
-        Finish(int group, SnapshotMark mark, SnapshotTaker.Due due, SnapshotWriter written) {
+        Finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter written) {
             this.group = group;
             this.mark = mark;
             this.due = due;

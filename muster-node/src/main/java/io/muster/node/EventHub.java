@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * logged. Events wait for the first listener: whoever starts a node and then listens misses nothing of its start.
  */
 final class EventHub {
-    private static final Logger LOG = System.getLogger(EventHub.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int QUEUE = 1024;
     /** Lines a second: thousands of groups may have the same news at once, and the loop waits for each line. */
     private static final int LINES_MAX = 100;

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * stays as well, until the disk is full. So an operator says when they are gone for good.
  */
 final class FormerGroups {
-    private static final Logger LOG = System.getLogger(FormerGroups.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     private final NodeStorage storage;
     private final Set<Integer> ids;
@@ -67,7 +67,7 @@ final class FormerGroups {
 
     /** Whether a group goes when a name is retired: those that were created at run time go with their catalogue. */
     static boolean goesWith(String retired, int id) {
-        return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(Catalogue.GROUP));
+        return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(GroupIds.CATALOG_NAME));
     }
 
     private void delete(String name, int id) {

@@ -119,7 +119,8 @@ final class GroupDriver {
         this.calls = new Forwarder(wiring.id(), wiring.node(), proposals, keeper, steward, versions, wiring.seed());
         this.answers = new RemoteAnswers(wiring.id(), wiring.node(), steward, versions);
         this.reads = new ReadGate(wiring.node(), wiring.seed(), this::step, this::reading, proofs);
-        this.recognition = new Recognition(wiring, replica::members);
+        this.recognition =
+                new Recognition(wiring.id(), wiring.node().self(), wiring.node().acquaintances(), replica::members);
         String self = wiring.node().config().node().id();
         this.news = new MemberNews(wiring.name(), self, replica.status().membership());
         this.snapshot = new GroupSnapshot(replica.status(), 0, false, Lag.Seen.NOTHING, 0, -1);

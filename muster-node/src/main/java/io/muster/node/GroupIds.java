@@ -16,6 +16,9 @@ import java.util.zip.CRC32C;
  * that are created at run time have numbers below 0, which the catalogue gives.
  */
 final class GroupIds {
+    /** Name of the group that replicates the list of groups created at run time. */
+    static final String CATALOG_NAME = "muster-groups";
+
     private static final int DEFAULT = 1;
     private static final int CATALOGUE = 2;
     private static final int RESERVED = 1024;
@@ -43,7 +46,7 @@ final class GroupIds {
         if (name.equals(MusterNode.DEFAULT_GROUP)) {
             return DEFAULT;
         }
-        if (name.equals(Catalogue.GROUP)) {
+        if (name.equals(CATALOG_NAME)) {
             return CATALOGUE;
         }
         CRC32C crc = new CRC32C();

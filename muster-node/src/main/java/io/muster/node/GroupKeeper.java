@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class GroupKeeper {
-    private static final Logger LOG = System.getLogger(GroupKeeper.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** Most groups that begin together, so that the loop is soon back at its heartbeats. */
     private static final int BATCH = 64;
 
@@ -52,7 +52,7 @@ final class GroupKeeper {
         private final String kind;
         private final Tenure tenure;
         /** Null while it is being opened, and if it does not run here. */
-        private NodeParts.@Nullable Unit unit;
+        private @Nullable LocalGroup unit;
 
         private boolean opened;
         private boolean ending;
@@ -85,7 +85,7 @@ final class GroupKeeper {
     private final GroupMaker maker;
     private final GroupTable table;
     private final Catalogue catalogue;
-    private final NodeParts.Unit list;
+    private final LocalGroup list;
     private final NodeStorage storage;
     private final Map<String, Supplier<CommandHandler>> kinds;
     private final TreeMap<Integer, Tenant> tenants = new TreeMap<>();
@@ -109,7 +109,7 @@ final class GroupKeeper {
             GroupMaker maker,
             GroupTable table,
             Catalogue catalogue,
-            NodeParts.Unit list,
+            LocalGroup list,
             NodeStorage storage,
             Map<String, Supplier<CommandHandler>> kinds) {
         this.maker = maker;
@@ -293,7 +293,7 @@ final class GroupKeeper {
             return;
         }
         Watches watches = new Watches(tenant.name, maker.config(), maker.surroundings(), () -> "it begins");
-        NodeParts.Unit unit = maker.make(tenant.name, tenant.id, handler, group.restored, tenant.tenure, watches);
+        LocalGroup unit = maker.make(tenant.name, tenant.id, handler, group.restored, tenant.tenure, watches);
         tenant.unit = unit;
         maker.loop().add(unit.driver());
         table.add(tenant.name, unit);
@@ -335,7 +335,7 @@ final class GroupKeeper {
 
     /** Brings the end of a group one step further; true if nothing is left to be done for it. */
     private boolean ended(Tenant tenant, long now) {
-        NodeParts.Unit unit = tenant.unit;
+        LocalGroup unit = tenant.unit;
         if (!tenant.opened) {
             return false;
         }
@@ -378,7 +378,7 @@ final class GroupKeeper {
         var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
     }
 
-    private void stop(Tenant tenant, NodeParts.Unit unit) {
+    private void stop(Tenant tenant, LocalGroup unit) {
         Status last = unit.driver().status();
         tenant.saw(unit.driver().configuration(), last.membership().encode());
         maker.loop().remove(unit.driver());
@@ -407,7 +407,7 @@ final class GroupKeeper {
         }
         Set<String> differ = new TreeSet<>();
         for (Tenant tenant : tenants.values()) {
-            NodeParts.Unit unit = tenant.unit;
+            LocalGroup unit = tenant.unit;
             Status group = unit == null ? null : unit.driver().snapshot().status();
             if (unit == null || group == null || group.leader() != maker.node().self()) {
                 continue;

@@ -54,10 +54,9 @@ record GroupMaker(
      * @param tenure how long it lasts
      * @param waiting who waits for something
      */
-    NodeParts.Unit make(
-            String name, int id, CommandHandler handler, Restored restored, Tenure tenure, Watches waiting) {
+    LocalGroup make(String name, int id, CommandHandler handler, Restored restored, Tenure tenure, Watches waiting) {
         // a witness, too, must know which groups there are
-        boolean stateless = config().membership().witness() && !name.equals(Catalogue.GROUP);
+        boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupState state = stateless ? new NoState(name) : new GroupState(unique, handler);
         GroupWiring wiring = new GroupWiring(
@@ -92,7 +91,7 @@ record GroupMaker(
             return view.status(name, driver.snapshot(), state, surroundings.nanoTime());
         });
         waiting.lookAt(new GroupSight(driver, state, view, surroundings));
-        return new NodeParts.Unit(driver, state, handle, waiting);
+        return new LocalGroup(driver, state, handle, waiting);
     }
 
     private ReplicaConfig replicaConfig(int group) {

@@ -101,7 +101,7 @@ final class GroupRegistrar {
     }
 
     private boolean runs(String name, int id) {
-        NodeParts.Unit unit = table.all().get(name);
+        LocalGroup unit = table.all().get(name);
         return unit != null && unit.driver().id() == id;
     }
 
@@ -148,7 +148,7 @@ final class GroupRegistrar {
     /** By which data members are known in any group. */
     private Map<Long, Long> data() {
         Map<Long, Long> all = new TreeMap<>();
-        for (NodeParts.Unit unit : table.lasting().values()) {
+        for (LocalGroup unit : table.lasting().values()) {
             for (Membership.Member each :
                     unit.driver().snapshot().status().committed().members()) {
                 long data = Profile.of(each).data();
@@ -160,8 +160,8 @@ final class GroupRegistrar {
         return all;
     }
 
-    private NodeParts.Unit list() {
-        return Objects.requireNonNull(table.lasting().get(Catalogue.GROUP));
+    private LocalGroup list() {
+        return Objects.requireNonNull(table.lasting().get(GroupIds.CATALOG_NAME));
     }
 
     private Catalogue.Answer ask(String name, Catalogue.Order order, long deadline) {

@@ -16,10 +16,10 @@ final class GroupTable {
     /** Why the group with this id cannot run here. */
     private record Absence(int id, String why) {}
 
-    private final Map<String, NodeParts.Unit> lasting;
+    private final Map<String, LocalGroup> lasting;
     private final @Nullable Catalogue catalogue;
     private final Set<String> kinds;
-    private volatile Map<String, NodeParts.Unit> all;
+    private volatile Map<String, LocalGroup> all;
     private volatile Map<String, Absence> absences = Map.of();
     private volatile boolean known;
 
@@ -30,7 +30,7 @@ final class GroupTable {
      * @param catalogue which others there are; null if none can be created
      * @param kinds what they can be
      */
-    GroupTable(Map<String, NodeParts.Unit> lasting, @Nullable Catalogue catalogue, Set<String> kinds) {
+    GroupTable(Map<String, LocalGroup> lasting, @Nullable Catalogue catalogue, Set<String> kinds) {
         this.lasting = Collections.unmodifiableMap(new LinkedHashMap<>(lasting));
         this.catalogue = catalogue;
         this.kinds = kinds;
@@ -38,12 +38,12 @@ final class GroupTable {
     }
 
     /** All that run here, the lasting ones first. */
-    Map<String, NodeParts.Unit> all() {
+    Map<String, LocalGroup> all() {
         return all;
     }
 
     /** Those that run as long as the node. */
-    Map<String, NodeParts.Unit> lasting() {
+    Map<String, LocalGroup> lasting() {
         return lasting;
     }
 
@@ -59,7 +59,7 @@ final class GroupTable {
     /** Names that mean something to the application. */
     List<String> names() {
         return all.keySet().stream()
-                .filter(name -> !name.equals(Catalogue.GROUP))
+                .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
                 .toList();
     }
 
@@ -76,8 +76,8 @@ final class GroupTable {
      * @throws GroupException if it does not exist, or not here
      * @throws NotReadyException if this node does not know yet which groups there are
      */
-    NodeParts.Unit demand(String name) {
-        NodeParts.Unit unit = all.get(name);
+    LocalGroup demand(String name) {
+        LocalGroup unit = all.get(name);
         if (unit != null) {
             return unit;
         }
@@ -102,14 +102,14 @@ final class GroupTable {
         known = true;
     }
 
-    void add(String name, NodeParts.Unit unit) {
-        Map<String, NodeParts.Unit> next = new LinkedHashMap<>(all);
+    void add(String name, LocalGroup unit) {
+        Map<String, LocalGroup> next = new LinkedHashMap<>(all);
         next.put(name, unit);
         all = Collections.unmodifiableMap(next);
     }
 
     void remove(String name) {
-        Map<String, NodeParts.Unit> next = new LinkedHashMap<>(all);
+        Map<String, LocalGroup> next = new LinkedHashMap<>(all);
         next.remove(name);
         all = Collections.unmodifiableMap(next);
     }

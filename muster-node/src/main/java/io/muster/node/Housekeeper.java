@@ -15,7 +15,7 @@ import java.lang.System.Logger.Level;
  * start has not read, and looks how much room is left.
  */
 final class Housekeeper implements Duty {
-    private static final Logger LOG = System.getLogger(Housekeeper.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final LogStore log;

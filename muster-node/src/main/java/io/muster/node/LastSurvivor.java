@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class LastSurvivor {
-    private static final Logger LOG = System.getLogger(LastSurvivor.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** The disk may be almost full, and little is written; still enough for 16,000 groups. */
     private static final int SEGMENT_BYTES = 4 << 20;
     /** More than the lost majority can have been ahead: no fencing token of before may be larger than a new one. */

@@ -42,7 +42,7 @@ record LogChoice(
         LogDevice device,
         RandomGenerator random,
         InstantSource clock) {
-    private static final Logger LOG = System.getLogger(LogChoice.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int BLOCK_BYTES = 512;
 
     /**

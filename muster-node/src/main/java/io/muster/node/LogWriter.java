@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 @ConfinedTo("log")
 final class LogWriter implements Duty {
-    private static final Logger LOG = System.getLogger(LogWriter.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long UNIT_BYTES = 1 << 20;
     private static final long QUIET_NANOS = 1_000_000_000L;
     private static final long WAIT_NANOS = 60_000_000_000L;

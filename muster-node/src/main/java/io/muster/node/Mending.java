@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * cut, and then the damaged data are the best that there are. Until then nothing is changed.
  */
 final class Mending implements Beginning {
-    private static final Logger LOG = System.getLogger(Mending.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     private final MusterConfig config;
     private final StorageException damage;

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * fails.
  */
 final class NodeAssembly {
-    private static final Logger LOG = System.getLogger(NodeAssembly.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     private final MusterConfig config;
     private final Map<String, CommandHandler> handlers;
@@ -82,7 +82,7 @@ final class NodeAssembly {
         this.kinds = kinds;
         this.catalogue = kinds.isEmpty() ? null : new Catalogue();
         if (catalogue != null) {
-            this.handlers.put(Catalogue.GROUP, TypedStateMachine.of(catalogue));
+            this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalogue));
         }
         this.schema = schema;
         this.surroundings = surroundings;
@@ -304,16 +304,16 @@ final class NodeAssembly {
                 new NodeContext(config, storage.cluster(), addresses, transport, acquaintances, health, metrics);
         NodeLife life = new NodeLife(context, transport, addresses, discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
-        NodeParts.Threads threads = threads(life, loop, storage, context, ids.values());
+        NodeThreads threads = threads(life, loop, storage, context, ids.values());
         long silence = clock.silence(config.timing());
         PeerLiveness liveness = new PeerLiveness(context.self(), silence, life);
         StatusView view = new StatusView(context, liveness, clock, health, threads);
         GroupMaker maker =
                 new GroupMaker(ids.size(), clock, admission, events, surroundings, random, health, context, loop, view);
-        Map<String, NodeParts.Unit> units = new LinkedHashMap<>();
+        Map<String, LocalGroup> units = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();
-            NodeParts.Unit unit = maker.make(
+            LocalGroup unit = maker.make(
                     name,
                     group.getValue(),
                     handlers.getOrDefault(name, CommandHandler.NONE),
@@ -348,7 +348,7 @@ final class NodeAssembly {
         return node;
     }
 
-    private void launch(NodeParts.Threads threads, Roster roster, NodeStorage storage) {
+    private void launch(NodeThreads threads, Roster roster, NodeStorage storage) {
         warnAboutPeers(roster);
         String warning = LastSurvivor.warning(storage.identity());
         if (warning != null) {
@@ -366,7 +366,7 @@ final class NodeAssembly {
 
     private @Nullable GroupKeeper keeper(GroupMaker maker, GroupTable table, NodeStorage storage) {
         Catalogue known = catalogue;
-        NodeParts.Unit list = table.lasting().get(Catalogue.GROUP);
+        LocalGroup list = table.lasting().get(GroupIds.CATALOG_NAME);
         if (known == null || list == null) {
             return null;
         }
@@ -374,7 +374,7 @@ final class NodeAssembly {
         return new GroupKeeper(maker, table, known, list, storage, kinds);
     }
 
-    private NodeParts.Threads threads(
+    private NodeThreads threads(
             NodeLife life, NodeLoop loop, NodeStorage storage, NodeContext context, Collection<Integer> groups) {
         LogStore log = storage.log();
         MusterConfig.Snapshots how = config.snapshots();
@@ -398,7 +398,7 @@ final class NodeAssembly {
             appliers.add(new Applier(loop.events(), metrics, classLoader, storage.snapshots(), taker, pulse));
         }
         loop.serve(writer.tasks(), Appliers.of(appliers, groups), courier);
-        return new NodeParts.Threads(
+        return new NodeThreads(
                 surroundings.worker(loop, loop.bell(), e -> life.fail(NodeHealth.Part.NODE, e)),
                 surroundings.worker(writer, writer.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
                 appliers.stream()

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * connections break, and the other members elect at once.
  */
 final class NodeLife implements NodeLoop.Life, PeerLiveness.Listener {
-    private static final Logger LOG = System.getLogger(NodeLife.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** How often each group is looked at: a heartbeat is five ticks or more, and nothing of this changes faster. */
     private static final int LOOK_TICKS = 5;
     /** Most groups that are asked for their members in one tick, on average. */
@@ -48,7 +48,7 @@ final class NodeLife implements NodeLoop.Life, PeerLiveness.Listener {
     private int followIn;
     private long nextRefresh;
     private long ticks;
-    private Iterator<Map.Entry<String, NodeParts.Unit>> looks = Collections.emptyIterator();
+    private Iterator<Map.Entry<String, LocalGroup>> looks = Collections.emptyIterator();
     private final Acquaintances acquaintances;
     private @Nullable NodeParts parts;
     private @Nullable PeerLiveness liveness;
@@ -118,7 +118,7 @@ final class NodeLife implements NodeLoop.Life, PeerLiveness.Listener {
                 reasons.keySet().retainAll(parts.groups().keySet());
             }
             for (int i = 0; i < LOOKS_MAX && looks.hasNext(); i++) {
-                Map.Entry<String, NodeParts.Unit> next = looks.next();
+                Map.Entry<String, LocalGroup> next = looks.next();
                 look(next.getKey(), next.getValue(), now);
             }
         }
@@ -158,7 +158,7 @@ final class NodeLife implements NodeLoop.Life, PeerLiveness.Listener {
     }
 
     /** Tells what has changed about a group since the last tick. */
-    private void look(String name, NodeParts.Unit unit, long now) {
+    private void look(String name, LocalGroup unit, long now) {
         // a round over many groups takes some ticks, in which one may be deleted
         if (parts == null || !unit.equals(parts.groups().get(name))) {
             return;

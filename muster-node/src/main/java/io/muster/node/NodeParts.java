@@ -45,55 +45,17 @@ record NodeParts(
         EventHub events,
         StatusView view,
         NodeMetrics counters,
-        Threads threads,
+        NodeThreads threads,
         LogStore log,
         DiaryKeeper diary,
         Runnable letGo,
         Map<String, LongSupplier> gauges,
         Surroundings surroundings) {
-    private static final Logger LOG = System.getLogger(NodeParts.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long LOOK_NANOS = 1_000_000;
 
-    /**
-     * One group.
-     *
-     * @param driver on the loop
-     * @param state on the applier
-     * @param handle for callers
-     * @param watches for those who wait for something
-     */
-    record Unit(GroupDriver driver, GroupState state, GroupHandle handle, Watches watches) {}
-
-    /**
-     * The threads, as they depend on each other.
-     *
-     * @param loop owns sockets and replicas
-     * @param log owns the log
-     * @param appliers own the states
-     * @param housekeeper prepares segments
-     * @param courier writes, sends and fetches snapshots
-     */
-    record Threads(Worker loop, Worker log, List<Worker> appliers, Worker housekeeper, Worker courier) {
-        void start() {
-            housekeeper.start();
-            courier.start();
-            log.start();
-            appliers.forEach(Worker::start);
-            loop.start();
-        }
-
-        /** Asks all to end, without waiting. */
-        void stop() {
-            loop.stop();
-            appliers.forEach(Worker::stop);
-            log.stop();
-            housekeeper.stop();
-            courier.stop();
-        }
-    }
-
     /** All groups that run now, by name. */
-    Map<String, Unit> groups() {
+    Map<String, LocalGroup> groups() {
         return table.all();
     }
 
@@ -162,7 +124,7 @@ record NodeParts(
         return statuses(table.lasting());
     }
 
-    private static List<Status> statuses(Map<String, Unit> groups) {
+    private static List<Status> statuses(Map<String, LocalGroup> groups) {
         return groups.values().stream()
                 .map(unit -> unit.driver().snapshot().status())
                 .toList();
@@ -196,7 +158,7 @@ record NodeParts(
         return values;
     }
 
-    private void add(SortedMap<String, Long> values, String name, Unit unit) {
+    private void add(SortedMap<String, Long> values, String name, LocalGroup unit) {
         String label = "{group=\"" + name + "\"}";
         var status = unit.driver().snapshot().status();
         long leads = view.leadingTerm(unit.driver().snapshot(), surroundings.nanoTime()) > 0 ? 1 : 0;

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /** A running node: its parts, and the order in which they stop. */
 final class NodeRuntime implements RunningNode {
-    private static final Logger LOG = System.getLogger(NodeRuntime.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** Part of the time of a stop that is spent on calls that are still under way. */
     private static final double DRAIN = 0.7;
 
@@ -49,7 +49,7 @@ final class NodeRuntime implements RunningNode {
         return parts.table().names();
     }
 
-    private NodeParts.Unit unit(String name) {
+    private LocalGroup unit(String name) {
         return parts.table().demand(name);
     }
 
@@ -60,7 +60,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public ClusterStatus status(String group) {
-        NodeParts.Unit unit = unit(group);
+        LocalGroup unit = unit(group);
         return parts.view()
                 .status(
                         group,
@@ -71,7 +71,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public ClusterStatus glance(String group) {
-        NodeParts.Unit unit = unit(group);
+        LocalGroup unit = unit(group);
         return parts.view()
                 .glance(
                         group,
@@ -147,8 +147,8 @@ final class NodeRuntime implements RunningNode {
 
     /** Lets others lead, so that they need not find out that this node is gone. Callers here go on meanwhile. */
     private void handOver(long deadline) {
-        Set<NodeParts.Unit> led = ConcurrentHashMap.newKeySet();
-        for (NodeParts.Unit unit : parts.groups().values()) {
+        Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
+        for (LocalGroup unit : parts.groups().values()) {
             Steward.Answer answer = refusal -> {
                 if (refusal != null) {
                     led.remove(unit);
@@ -181,11 +181,11 @@ final class NodeRuntime implements RunningNode {
         await(busy, Math.min(deadline, enough));
     }
 
-    private static boolean leads(NodeParts.Unit unit) {
+    private static boolean leads(LocalGroup unit) {
         return status(unit).role() == Role.LEADER;
     }
 
-    private static Status status(NodeParts.Unit unit) {
+    private static Status status(LocalGroup unit) {
         return unit.driver().snapshot().status();
     }
 
@@ -194,7 +194,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private boolean busy() {
-        for (NodeParts.Unit unit : parts.groups().values()) {
+        for (LocalGroup unit : parts.groups().values()) {
             if (unit.driver().snapshot().proposals() > 0) {
                 return true;
             }

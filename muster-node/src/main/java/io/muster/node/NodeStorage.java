@@ -62,7 +62,7 @@ record NodeStorage(
     /** Says that the snapshots are not here. */
     private static final String ELSEWHERE = SNAPSHOTS + "/elsewhere";
 
-    private static final Logger LOG = System.getLogger(NodeStorage.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     /** The cluster that this node belongs to already, {@link ClusterId#UNKNOWN} if to none. */
     static ClusterId cluster(MusterConfig config, Surroundings surroundings, Storage storage) {

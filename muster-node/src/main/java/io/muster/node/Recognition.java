@@ -36,10 +36,6 @@ final class Recognition {
      * @param newest its newest configuration, committed or not: else two members that hold everything could wait for a
      *     third one for ever
      */
-    Recognition(GroupWiring group, Supplier<Membership> newest) {
-        this(group.id(), group.node().self(), group.node().acquaintances(), newest);
-    }
-
     Recognition(int group, long self, Acquaintances others, Supplier<Membership> newest) {
         this.group = group;
         this.self = self;

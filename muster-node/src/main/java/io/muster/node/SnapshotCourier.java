@@ -55,7 +55,7 @@ final class SnapshotCourier implements Duty {
         void unreadable(int group, RuntimeException why);
     }
 
-    private static final Logger LOG = System.getLogger(SnapshotCourier.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     private record Offer(long peer, SnapshotMark mark, List<Long> followers) {}
 
@@ -194,7 +194,7 @@ final class SnapshotCourier implements Duty {
         store.forget(group);
     }
 
-    private void finish(int group, SnapshotMark mark, SnapshotTaker.Due due, SnapshotWriter writer, StateWriter rest) {
+    private void finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter writer, StateWriter rest) {
         try {
             rest.write(writer);
             due.size = writer.length();
@@ -238,7 +238,7 @@ final class SnapshotCourier implements Duty {
     }
 
     /** The log keeps growing, which the disk may not bear for long; but nothing is lost. */
-    static void notTaken(int group, SnapshotMark mark, SnapshotTaker.Due due, Exception why) {
+    static void notTaken(int group, SnapshotMark mark, SnapshotProgress due, Exception why) {
         due.end();
         due.metrics.snapshotFailed();
         LOG.log(

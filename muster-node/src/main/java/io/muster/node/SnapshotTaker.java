@@ -38,41 +38,19 @@ final class SnapshotTaker {
     private static final int OTHERS = 4;
 
     /** What has come since the last snapshot of a group. */
-    static final class Due {
+    private static final class Due {
         private final GroupState state;
-        private final LongSupplier nanoTime;
-        /** Counts what becomes of it, on any thread. */
-        final NodeMetrics metrics;
+        private final SnapshotProgress progress;
 
         private long entries;
         private long bytes;
         private long since;
-        /** When the last one was through; written by whoever ends it. */
-        private volatile long endedAt;
         /** What the log of all groups had written then. */
         private long logged;
-        /**
-         * The last one that is durable, for a group without anything new; null once its tail is gone too. Written by
-         * the courier while it is at it, else by the applier.
-         */
-        volatile @Nullable SnapshotMark tail;
-        /** How many entries before its end stay in the log. */
-        volatile long retain;
-        /** Size of the last one; written by the courier. */
-        volatile long size;
-        /** Whether the courier is still at it. */
-        private volatile boolean underway;
 
-        Due(GroupState state, NodeMetrics metrics, LongSupplier nanoTime) {
+        Due(GroupState state, SnapshotProgress progress) {
             this.state = state;
-            this.metrics = metrics;
-            this.nanoTime = nanoTime;
-        }
-
-        /** It is durable, or was given up; on any thread. */
-        void end() {
-            endedAt = nanoTime.getAsLong();
-            underway = false;
+            this.progress = progress;
         }
 
         /** From here on it counts anew. */
@@ -80,7 +58,7 @@ final class SnapshotTaker {
             entries = 0;
             bytes = 0;
             since = now;
-            endedAt = now;
+            progress.endedAt = now;
             logged = written;
         }
 
@@ -89,7 +67,7 @@ final class SnapshotTaker {
          * would find it gone if the next one followed at once, and nobody would ever get one of a large state.
          */
         private boolean occupies(long now) {
-            return underway || now - endedAt < endedAt - since;
+            return progress.underway || now - progress.endedAt < progress.endedAt - since;
         }
     }
 
@@ -138,7 +116,7 @@ final class SnapshotTaker {
     private Due of(int group, GroupState state, long now) {
         Due known = groups.get(group);
         if (known == null) {
-            known = new Due(state, metrics, pulse::now);
+            known = new Due(state, new SnapshotProgress(metrics, pulse::now));
             known.begin(now, logged.getAsLong());
             groups.put(group, known);
         }
@@ -156,7 +134,7 @@ final class SnapshotTaker {
     }
 
     private boolean large(Due due) {
-        boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.size);
+        boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
         return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
     }
 
@@ -164,7 +142,7 @@ final class SnapshotTaker {
     void restored(int group, GroupState state, SnapshotMark mark, long now) {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
-        due.tail = mark;
+        due.progress.tail = mark;
     }
 
     /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
@@ -190,7 +168,7 @@ final class SnapshotTaker {
         long held = 0;
         for (var each : groups.entrySet()) {
             Due due = each.getValue();
-            held += due.size;
+            held += due.progress.size;
             boolean large = large(due);
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
@@ -198,7 +176,7 @@ final class SnapshotTaker {
                 waits |= large;
                 continue;
             }
-            SnapshotMark tail = due.tail;
+            SnapshotMark tail = due.progress.tail;
             if (due.entries > 0 && (large || overdue)) {
                 if (room > 0) {
                     room--;
@@ -207,7 +185,7 @@ final class SnapshotTaker {
                     waits = true;
                 }
             } else if (due.entries == 0 && overdue && tail != null) {
-                due.tail = null;
+                due.progress.tail = null;
                 loop.offer(new LoopEvent.SnapshotTaken(each.getKey(), tail, 0));
             }
         }
@@ -223,31 +201,31 @@ final class SnapshotTaker {
     }
 
     private void take(int group, Due due, long now) {
-        due.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
+        due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
         due.begin(now, logged.getAsLong());
         if (due.state.unsavable() != null) {
             return;
         }
         SnapshotMark mark = due.state.mark();
         // what was not saved must not shorten the log
-        due.tail = null;
-        due.underway = true;
+        due.progress.tail = null;
+        due.progress.underway = true;
         try {
             StateWriter frozen = due.state.freeze();
             if (frozen != null) {
                 // a courier with so much to do gets it the next time
-                if (!courier.offer(new CourierTask.Save(group, mark, due, frozen))) {
-                    due.end();
+                if (!courier.offer(new CourierTask.Save(group, mark, due.progress, frozen))) {
+                    due.progress.end();
                 }
                 return;
             }
         } catch (RuntimeException e) {
-            SnapshotCourier.notTaken(group, mark, due, e);
+            SnapshotCourier.notTaken(group, mark, due.progress, e);
             return;
         }
         SnapshotWriter writer = written(group, mark, due);
-        if (writer != null && !courier.offer(new CourierTask.Finish(group, mark, due, writer))) {
-            due.end();
+        if (writer != null && !courier.offer(new CourierTask.Finish(group, mark, due.progress, writer))) {
+            due.progress.end();
             SnapshotCourier.giveUp(writer);
         }
     }
@@ -259,7 +237,7 @@ final class SnapshotTaker {
             writer = store.write(group, mark);
         } catch (NoSpaceException e) {
             SnapshotCourier.demandFull(e);
-            SnapshotCourier.notTaken(group, mark, due, e);
+            SnapshotCourier.notTaken(group, mark, due.progress, e);
             return null;
         }
         try {
@@ -267,7 +245,7 @@ final class SnapshotTaker {
             return writer;
         } catch (IOException | RuntimeException e) {
             SnapshotCourier.giveUp(writer);
-            SnapshotCourier.notTaken(group, mark, due, e);
+            SnapshotCourier.notTaken(group, mark, due.progress, e);
             return null;
         }
     }
@@ -276,7 +254,7 @@ final class SnapshotTaker {
     private int room() {
         int room = UNDERWAY_MAX;
         for (Due due : groups.values()) {
-            room -= due.underway ? 1 : 0;
+            room -= due.progress.underway ? 1 : 0;
         }
         return room;
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * refuses calls and is not ready; as soon as its {@link Beginning} is over it is the node that came of it.
  */
 final class StartingNode implements RunningNode {
-    private static final Logger LOG = System.getLogger(StartingNode.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long TURN_NANOS = 50_000_000L;
 
     private final NodeAssembly assembly;
@@ -88,7 +88,7 @@ final class StartingNode implements RunningNode {
         return node != null
                 ? node.groups()
                 : assembly.groupNames().stream()
-                        .filter(name -> !name.equals(Catalogue.GROUP))
+                        .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
                         .toList();
     }
 

@@ -34,10 +34,9 @@ final class StatusView {
     private final PeerLiveness liveness;
     private final TickClock clock;
     private final NodeHealth node;
-    private final NodeParts.Threads threads;
+    private final NodeThreads threads;
 
-    StatusView(
-            NodeContext context, PeerLiveness liveness, TickClock clock, NodeHealth node, NodeParts.Threads threads) {
+    StatusView(NodeContext context, PeerLiveness liveness, TickClock clock, NodeHealth node, NodeThreads threads) {
         this.context = context;
         this.config = context.config();
         this.self = context.self();

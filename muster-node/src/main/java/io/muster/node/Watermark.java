@@ -13,7 +13,7 @@ import java.util.Locale;
  * space.
  */
 final class Watermark {
-    private static final Logger LOG = System.getLogger(Watermark.class.getPackageName());
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** A full disk stops the log, so it is the disk below the log that counts if there are several. */
     private static final String DIRECTORY = "log";
     /** Percentage points above the mark where there is room again: else each file that comes and goes would warn. */

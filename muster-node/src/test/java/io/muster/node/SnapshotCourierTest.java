@@ -107,7 +107,7 @@ class SnapshotCourierTest extends Couriers {
         follower.offer(leader, 1, mark);
         run(8);
         SnapshotMark own = Snapshots.mark(200);
-        SnapshotTaker.Due due = new SnapshotTaker.Due(new GroupState("g", new Journal()), new NodeMetrics(), () -> 0);
+        SnapshotProgress due = new SnapshotProgress(new NodeMetrics(), () -> 0);
         SnapshotWriter written = follower.store.write(1, own);
         follower.courier.tasks().offer(new CourierTask.Finish(1, own, due, written));
         run(1000);

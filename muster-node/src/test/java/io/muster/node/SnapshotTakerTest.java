@@ -64,7 +64,7 @@ class SnapshotTakerTest {
         assertEquals(List.of(), tasks());
         logged++;
         taker.look(0);
-        SnapshotTaker.Due due =
+        SnapshotProgress due =
                 switch (tasks().getFirst()) {
                     case CourierTask.Save save -> save.due;
                     case CourierTask.Finish finish -> finish.due;
@@ -115,7 +115,7 @@ class SnapshotTakerTest {
         write(1);
         logged += 4 * BYTES;
         taker.look(0);
-        SnapshotTaker.Due due = ((CourierTask.Finish) tasks().getFirst()).due;
+        SnapshotProgress due = ((CourierTask.Finish) tasks().getFirst()).due;
         due.size = 10 * BYTES;
         due.end();
         write(1);

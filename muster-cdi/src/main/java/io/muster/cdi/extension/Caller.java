@@ -26,6 +26,6 @@ record Caller(CallOptions.@Nullable Block block, ClientSession session) {
         if (call.getContextData().get(NAME) instanceof Caller known) {
             return known;
         }
-        throw new IllegalStateException(CallerInterceptor.class.getName() + " did not run");
+        throw new IllegalStateException("the interceptor that captures the caller did not run");
     }
 }

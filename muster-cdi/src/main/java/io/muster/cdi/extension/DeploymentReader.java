@@ -145,7 +145,7 @@ final class DeploymentReader {
                 new MethodReader(javaClass, table, codecs, keys, replicated, problems).read(level, check.exceptions());
         keys.checkUnused();
         ObjectState state = new StateReader(type, injected, code, problems).read(codecs);
-        OwnState own = OwnState.of(javaClass, table, problems);
+        OwnState own = SnapshotMethodReader.read(javaClass, table, problems);
         return new ReplicatedBean<>(type, name(type), annotation.group(), methods, state, own);
     }
 

@@ -176,7 +176,7 @@ final class MethodTable {
             return;
         }
         if (is(method, Snapshot.class) || is(method, Restore.class)) {
-            return; // OwnState looks at them
+            return; // SnapshotMethodReader checks them
         }
         boolean write = is(method, Write.class);
         boolean read = is(method, Read.class);
