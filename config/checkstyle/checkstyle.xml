@@ -2,8 +2,8 @@
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!--
-  The mechanical limits of the house, and nothing of taste: sizes, directions, presence of Javadoc.
-  Layout belongs to the formatter. A limit that is wrong is changed here, in the open.
+  Mechanical limits only: sizes, import directions and the presence of Javadoc. The formatter decides the layout.
+  Change a wrong limit here instead of working around it.
 -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>

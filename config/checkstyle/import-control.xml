@@ -2,27 +2,24 @@
 <!DOCTYPE import-control PUBLIC "-//Checkstyle//DTD ImportControl Configuration 1.4//EN"
     "https://checkstyle.org/dtds/import_control_1_4.dtd">
 <!--
-  Who may import whom: the direction rules D2-D8 of the architecture, one subpackage per rule.
-  What the root allows is inherited, except where it says local-only; inside one package the first rule that matches wins.
-  Imports are all that is seen here; fully qualified uses are caught by CorePurityTest and HouseTest (ArchUnit).
+  Direction rules: which package may import which.
+  A package inherits what its parent allows, except local-only rules. Within one package the first matching rule wins.
+  Checkstyle sees only imports; CorePurityTest and ArchitectureTest also catch fully qualified names.
 -->
 <import-control pkg="io.muster">
-  <!-- For everybody: the JDK and the null annotations. -->
+  <!-- Every package may use the JDK and the null annotations. -->
   <allow pkg="java"/>
   <allow pkg="javax.net"/>
   <allow pkg="javax.crypto"/>
   <allow pkg="javax.security"/>
   <allow pkg="org.jspecify.annotations"/>
-  <!-- D5: the API knows its ports and nothing else of us. -->
+  <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>
 
-  <!--
-    D5: ports in JDK types, and the words of reads. They may name types of the API (ApplyContext, MusterException...), and
-    the API names them; these packages are one layer in three drawers.
-  -->
+  <!-- The API, its service interfaces and the read options are one layer and may name each other. -->
   <subpackage name="spi">
     <allow pkg="io.muster" exact-match="true"/>
-    <!-- Whoever brings a storage speaks of entries and votes: Storage names its ports, and they name the core. -->
+    <!-- A custom storage implements these interfaces. -->
     <allow class="io.muster.log.LogStore"/>
     <allow class="io.muster.log.LogDevice"/>
     <allow class="io.muster.log.LogOwner"/>
@@ -32,7 +29,7 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
 
-  <!-- D2: the core is a function. Only java.lang, java.util and ByteBuffer, and there only what has a defined order. -->
+  <!-- The core is a pure function: only java.lang, ByteBuffer and the collections with a defined order. -->
   <subpackage name="raft" strategyOnMismatch="disallowed">
     <disallow class="java.util.Random"/>
     <disallow class="java.util.HashMap"/>
@@ -54,7 +51,7 @@
     <allow pkg="org.jspecify.annotations"/>
     <allow pkg="io.muster.raft.quorum" local-only="true"/>
 
-    <!-- D3: quorum arithmetic is provable alone. -->
+    <!-- Quorum arithmetic does not depend on the rest of the core. -->
     <subpackage name="quorum" strategyOnMismatch="disallowed">
       <allow pkg="java.util" exact-match="true"/>
       <allow pkg="java.util.function" exact-match="true"/>
@@ -63,11 +60,11 @@
     </subpackage>
   </subpackage>
 
-  <!-- D4: the drawers of the node do not open each other. -->
+  <!-- The libraries of the node are independent of each other, except as listed. -->
   <subpackage name="duty">
     <disallow pkg="io.muster"/>
   </subpackage>
-  <!-- One record format for disk and wire: under log, snapshot, wire and transport. -->
+  <!-- Disk and wire share one record format. -->
   <subpackage name="record">
     <allow pkg="io.muster.(duty|raft)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
@@ -88,7 +85,7 @@
     <allow pkg="io.muster.(duty|raft|spi)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
-  <!-- What applying an entry means: a function of the log, for the node and the simulator. -->
+  <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
   <subpackage name="apply">
     <allow pkg="io.muster.(raft|spi|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
@@ -97,26 +94,75 @@
     <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
-  <!-- Discovery speaks of the transport's addresses; the transport does not know where they come from. -->
+  <!-- Discovery produces the transport's addresses; the transport does not know their source. -->
   <subpackage name="discovery">
     <allow pkg="io.muster.(duty|raft|spi|transport|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
-  <!-- The wiring imports all of the node, and nothing above it. -->
+  <!-- The runtime may use all libraries of the node, and no module above it. -->
   <subpackage name="node">
     <disallow pkg="io.muster.cdi"/>
     <disallow pkg="io.muster.testing"/>
     <disallow pkg="io.muster.example"/>
     <allow pkg="io.muster"/>
+    <!-- Layers: each package may use only packages above it in this list. -->
+    <subpackage name="env">
+      <allow pkg="io.muster.node.(env)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="peer">
+      <allow pkg="io.muster.node.(env|peer)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="call">
+      <allow pkg="io.muster.node.(env|call)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="storage">
+      <allow pkg="io.muster.node.(env|peer|call|storage)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="snapshots">
+      <allow pkg="io.muster.node.(env|peer|call|snapshots)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="state">
+      <allow pkg="io.muster.node.(env|call|snapshots|state)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="membership">
+      <allow pkg="io.muster.node.(env|peer|call|membership)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="write">
+      <allow pkg="io.muster.node.(env|peer|call|membership|write)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="loop">
+      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|state|membership|write|loop)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="client">
+      <allow pkg="io.muster.node.(env|peer|call|state|loop|client)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="groups">
+      <allow pkg="io.muster.node.(env|peer|call|storage|state|membership|loop|client|groups)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="bootstrap">
+      <allow pkg="io.muster.node.(env|peer|storage|bootstrap)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
   </subpackage>
 
-  <!-- D8: a storage that an application may bring, on its own library; sees what any other storage of a user sees. -->
+  <!-- An optional storage sees only what any custom storage sees. -->
   <subpackage name="mvstore">
     <allow pkg="org.h2.mvstore"/>
     <allow pkg="io.muster.(spi|log|snapshot|record|raft)" regex="true" exact-match="true"/>
   </subpackage>
 
-  <!-- D7: the container's APIs. The bean side sees the API, the ports and the codec of the node; no log, wire or socket. -->
+  <!-- The CDI binding sees the API and the codec, but no log, wire format or socket. -->
   <subpackage name="cdi">
     <disallow pkg="jakarta.ws.rs"/>
     <allow pkg="jakarta"/>
@@ -124,6 +170,25 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi"/>
+    <subpackage name="extension">
+      <!-- Layers: each package may use only packages above it in this list. -->
+      <subpackage name="model">
+        <allow pkg="io.muster.cdi.extension.(model)" regex="true"/>
+        <disallow pkg="io.muster.cdi.extension"/>
+      </subpackage>
+      <subpackage name="validation">
+        <allow pkg="io.muster.cdi.extension.(model|validation)" regex="true"/>
+        <disallow pkg="io.muster.cdi.extension"/>
+      </subpackage>
+      <subpackage name="replica">
+        <allow pkg="io.muster.cdi.extension.(model|validation|replica)" regex="true"/>
+        <disallow pkg="io.muster.cdi.extension"/>
+      </subpackage>
+      <subpackage name="routing">
+        <allow pkg="io.muster.cdi.extension.(model|replica|routing)" regex="true"/>
+        <disallow pkg="io.muster.cdi.extension"/>
+      </subpackage>
+    </subpackage>
     <subpackage name="health">
       <allow pkg="org.eclipse.microprofile.health"/>
     </subpackage>
@@ -135,22 +200,22 @@
     </subpackage>
   </subpackage>
 
-  <!-- Tests of whole clusters look into everything but the container. -->
+  <!-- The test kit may use everything but the CDI binding and the example. -->
   <subpackage name="testing">
     <disallow pkg="io.muster.cdi"/>
     <disallow pkg="io.muster.example"/>
     <allow pkg="io.muster"/>
     <allow pkg="org.junit.jupiter.api"/>
-    <!-- Part of that API: how a test says that it is skipped. -->
+    <!-- Part of the JUnit API: a test throws it to be skipped. -->
     <allow class="org.opentest4j.TestAbortedException"/>
-    <!-- Boots the containers of @MusterTest through their standard API. -->
+    <!-- Starts the containers of @MusterTest through their standard API. -->
     <subpackage name="host">
       <allow pkg="jakarta.enterprise"/>
       <allow pkg="org.eclipse.microprofile.config"/>
     </subpackage>
   </subpackage>
 
-  <!-- An application, as a user writes it: public packages only. The one place that may name Helidon. -->
+  <!-- The example uses only public packages. It is the only place that may name Helidon. -->
   <subpackage name="example">
     <allow pkg="jakarta"/>
     <allow pkg="org.eclipse.microprofile"/>

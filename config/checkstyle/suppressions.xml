@@ -5,4 +5,8 @@
 <suppressions>
   <!-- The name of a test is its documentation. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]src[\\/]test[\\/]"/>
+  <!-- These members are public only so that other internal packages can reach them. -->
+  <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](node|cdi[\\/]extension)[\\/]"/>
+  <!-- A declarative table has one job, however long it is. -->
+  <suppress checks="FileLength" files="[\\/]ConfigKeys\.java$"/>
 </suppressions>

@@ -18,7 +18,7 @@ final class ConfigText {
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,9})\\s*%?");
 
-    /** {@link io.muster.wire.Passport} takes more. */
+    /** {@link io.muster.wire.HandshakeInfo} takes more. */
     private static final int LABELS_CHARS_MAX = 512;
 
     private ConfigText() {}

@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("M17")
 class ConfigNamesTest {
     private static MusterConfig.Problem only(MusterConfig.Reading reading) {
         assertEquals(1, reading.errors().size(), reading.errors().toString());

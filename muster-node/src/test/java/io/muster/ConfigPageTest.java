@@ -7,14 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The page on configuration is rendered from the catalogue. Run with {@code -Dmuster.book.update=true} to write it
  * anew.
  */
-@Tag("M17")
 class ConfigPageTest {
     private static final Path PAGE = Path.of("../src/site/markdown/configuration.md");
     private static final String BEGIN = "<!-- keys: rendered from io.muster.ConfigKeys by ConfigPageTest -->\n";

@@ -16,7 +16,6 @@ import java.util.NoSuchElementException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,7 +95,6 @@ class LargeMapTest {
     }
 
     @Test
-    @Tag("K16")
     void neitherAMomentNorAChangeAfterItCopiesTheMap() {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         LargeMap<String, Integer> map = of(200_000);

@@ -13,13 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("M17")
 class MusterConfigTest {
     private static final String THREE = "n1=h1:9993,n2=h2:9993,n3=h3:9993";
 
@@ -146,7 +144,6 @@ class MusterConfigTest {
     }
 
     @Test
-    @Tag("I4")
     void everyKeyOfTheCatalogueReachesTheConfiguration() {
         Map<String, String> values = everyKey();
         assertEquals(
@@ -398,7 +395,6 @@ class MusterConfigTest {
     }
 
     @Test
-    @Tag("F37")
     void aSegmentThatCannotHoldTheLargestCommandNamesBothKeys() {
         assertTrue(read("muster.log.segment-size", "32KiB", "muster.limits.command-size", "7KiB")
                 .errors()

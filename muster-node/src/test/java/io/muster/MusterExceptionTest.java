@@ -27,12 +27,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Walks all our exceptions, and the page about them, both ways. */
-@Tag("M19")
-@Tag("R19")
 class MusterExceptionTest {
     private static final Path PAGE = Path.of("../src/site/markdown/errors.md");
     private static final Pattern CODE = Pattern.compile("(MUSTER-\\d{4})");

@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CallsTest {
@@ -36,7 +35,6 @@ class CallsTest {
     }
 
     @Test
-    @Tag("M3")
     void writeReturnsTheResultOfItsOneApplication() {
         assertEquals(5, stock.receive("result", 5));
         assertEquals(7, stock.receive("result", 2));
@@ -44,7 +42,6 @@ class CallsTest {
     }
 
     @Test
-    @Tag("M3")
     void checkedExceptionArrivesUnderItsOwnTypeWithItsFields() {
         Stock.OutOfStock thrown = assertThrows(Stock.OutOfStock.class, () -> stock.reserve("none", 3));
         assertEquals("none", thrown.sku());
@@ -54,7 +51,6 @@ class CallsTest {
     }
 
     @Test
-    @Tag("M3")
     void uncheckedExceptionThatNoSignatureNamesIsFoundInTheCode() {
         Stock.Unknown thrown = assertThrows(Stock.Unknown.class, () -> stock.fail("own"));
         assertEquals(7, thrown.number());
@@ -91,14 +87,12 @@ class CallsTest {
     }
 
     @Test
-    @Tag("K2")
     void contextIsGivenToTheApplicationOnly() {
         long index = stock.indexOf("x", null);
         assertEquals(index + 1, stock.indexOf("x", null));
     }
 
     @Test
-    @Tag("K2")
     void clockShowsLogTimeInApplyAndInReads() {
         stock.receive("clock", 1);
         Instant written = stock.lastChange();
@@ -125,8 +119,6 @@ class CallsTest {
     }
 
     @Test
-    @Tag("M15")
-    @Tag("M16")
     void clusterAndLeadershipSpeakOfThisNode() {
         Cluster cluster = container.get(Cluster.class);
         assertEquals("n1", cluster.self());

@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeploymentTest {
@@ -118,7 +117,6 @@ class DeploymentTest {
     }
 
     @Test
-    @Tag("M8")
     void replicatedBeansBehindInterfacesAreRecognised() {
         List<String> problems = rejected(Map.of(), Books.class, InjectsLedger.class, LooksLedgerUp.class);
         assertEquals(3, problems.size(), () -> String.join("\n", problems));
@@ -130,8 +128,6 @@ class DeploymentTest {
     }
 
     @Test
-    @Tag("M8")
-    @Tag("M17")
     void allMistakesOfBeansAndConfigurationAreReportedTogetherInOrder() {
         List<String> problems = rejected(
                 Map.of(
@@ -168,7 +164,6 @@ class DeploymentTest {
     }
 
     @Test
-    @Tag("K5")
     void applicationWithoutReplicatedBeansHasACluster() {
         try (Container container = Container.of()) {
             assertEquals(List.of("default"), container.get(Cluster.class).groups());
@@ -225,7 +220,6 @@ class DeploymentTest {
     }
 
     @Test
-    @Tag("M8")
     void aDecoratorThatWouldNotBeCalledIsRefused() {
         List<String> problems = rejected(Map.of(), Decorated.class, Doubling.class);
         assertEquals(1, problems.size(), () -> String.join("\n", problems));

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.eclipse.microprofile.config.Config;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -30,7 +29,6 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Beans that compute something else on each replica are found by {@link MusterTest}, and named. */
-@Tag("K2")
 class DifferingReplicasTest {
     /** Asks a clock of its own. */
     @Replicated
@@ -198,7 +196,6 @@ class DifferingReplicasTest {
     }
 
     @Test
-    @Tag("B80")
     void configurationOfOneNodeIsFound() {
         try (Sim sim = Sim.open(1, 3, Orders.class)) {
             SimFailure found = assertThrows(SimFailure.class, () -> {

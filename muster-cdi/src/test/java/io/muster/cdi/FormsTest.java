@@ -15,11 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Beans that inherit, implement, overload and call themselves: each call from outside is one entry. */
-@Tag("M8")
 class FormsTest {
     private static Container container;
 

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,7 +79,6 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("M7")
     void stateIsBackAfterARestart(@TempDir Path directory) {
         Map<String, String> onDisk = Map.of("muster.data.dir", directory.toString());
         try (Container container = Container.with(onDisk, Stock.class, Audit.class)) {
@@ -95,7 +93,6 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("K20")
     void eventsOfTheClusterReachObserversOfBothKindsAndConditionsTellTheSame() throws Exception {
         try (Container container = Container.of(Listener.class)) {
             ClusterEvent event = SYNC.poll(10, TimeUnit.SECONDS);

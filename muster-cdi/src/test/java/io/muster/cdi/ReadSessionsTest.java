@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Consistency;
 import io.muster.MusterConfig;
-import io.muster.cdi.extension.RequestSession;
+import io.muster.cdi.extension.routing.RequestSession;
 import io.muster.cdi.rest.FilterProbe;
 import io.muster.read.ClientSession;
 import io.muster.read.SessionToken;

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A write whose outcome is not known, and every way to repeat it: the write is applied once. */
@@ -228,7 +227,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void callerRepeatsUnderTheIdOfTheFailedCall() {
         CommandTimeoutException failure = unknown(3);
         GATE.release(10);
@@ -240,7 +238,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void failedRetryKeepsTheIdOfTheFirstCall() {
         CommandTimeoutException first = unknown(5);
         MusterException second = assertThrows(
@@ -254,7 +251,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void callerRepeatsUnderAKeyOfItsOwn() {
         assertThrows(
                 CommandTimeoutException.class,
@@ -265,7 +261,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void loopInsideOneBlockMayRepeatTheWriteThatHadNoResult() {
         int answer = CallOptions.key("retry-2").timeout(SOON).call(() -> {
             try {
@@ -279,7 +274,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void interceptorThatRetriesEntersWithTheSameId() {
         int answer = CallOptions.within(SOON).call(() -> slow.addWithRetries(11));
         assertEquals(before + 11, answer);
@@ -289,7 +283,6 @@ class RetryTest {
 
     /** The second try is refused for certain; of the first one nobody knows, and it is applied. */
     @Test
-    @Tag("M4")
     void aRefusalOfTheLastTrySaysNothingOfTheFirstOne() {
         CommandTimeoutException failure = assertThrows(
                 CommandTimeoutException.class, () -> CallOptions.within(SOON).call(() -> slow.addLength("four")));
@@ -300,7 +293,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void aResultThatATimeoutThrewAwayIsGivenAgain() {
         GATE.release(10);
         assertEquals(before + 3, slow.addInTime(3));
@@ -310,7 +302,6 @@ class RetryTest {
 
     /** As a retry after an asynchronous timeout does. */
     @Test
-    @Tag("M4")
     void aRefusalSaysNothingOfATryThatIsStillUnderWay() {
         CompletionStage<Integer> stage = slow.addLengthLater("four");
         ExecutionException failed = assertThrows(
@@ -324,7 +315,6 @@ class RetryTest {
 
     /** The first call may be in the log, whatever its repetition is told. */
     @Test
-    @Tag("M4")
     void aRefusedRepetitionSaysNothingOfTheCallBefore() {
         CommandTimeoutException first = unknown(5);
         MusterException second = assertThrows(
@@ -335,7 +325,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void aKeyIsNotFreeForAnotherWriteAfterARetry() {
         CallOptions.key("retry-3").timeout(SOON).run(() -> {
             assertEquals(before + 3, slow.addWithRetries(3));
@@ -346,7 +335,6 @@ class RetryTest {
 
     /** As asynchronous fault tolerance does. */
     @Test
-    @Tag("M4")
     void theKeyOfACallThatGoesOnOnAnotherThreadIsNotForgotten() {
         GATE.release(10);
         for (int i = 0; i < 2; i++) {
@@ -356,7 +344,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void interruptedCallIsRepeatedWithTheSameId() {
         Thread caller = Thread.currentThread();
         Thread.ofVirtual().start(() -> {
@@ -372,7 +359,6 @@ class RetryTest {
     }
 
     @Test
-    @Tag("M4")
     void asynchronousCallIsRepeatedUnderTheIdOfItsFailure() throws Exception {
         CompletionStage<Integer> stage = CallOptions.within(SOON).call(() -> slow.addLater(17));
         ExecutionException failed = assertThrows(

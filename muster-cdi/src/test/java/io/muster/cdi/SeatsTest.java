@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole applications in the simulator: what a user tests of a bean with {@link MusterTest}. */
@@ -70,7 +69,6 @@ class SeatsTest {
     }
 
     @RepeatedTest(5)
-    @Tag("M3")
     void aSeatIsSoldOnceWhateverBreaks(Sim sim) {
         String old = sim.leader();
         assertTrue(sim.bean(old, Seats.class).sell("A1", "anna"));

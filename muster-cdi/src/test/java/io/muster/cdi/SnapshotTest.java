@@ -16,11 +16,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each way in which a bean is carried, on a member that restarts and on one that has fallen behind its log. */
-@Tag("M11")
 @MusterTest(
         nodes = 3,
         seed = 3,

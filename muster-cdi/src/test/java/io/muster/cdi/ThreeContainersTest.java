@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three applications in one process on loopback: what a caller sees does not depend on the node that it calls. */
@@ -141,8 +140,6 @@ class ThreeContainersTest {
     }
 
     @Test
-    @Tag("M3")
-    @Tag("M4")
     void resultsAndExceptionsComeBackOnEveryNode() throws Exception {
         int expected = 0;
         for (Container container : containers) {
@@ -165,7 +162,6 @@ class ThreeContainersTest {
     }
 
     @Test
-    @Tag("M3")
     void oneKeyOnThreeNodesAppliesOnce() {
         for (Container container : containers) {
             Stock stock = container.get(Stock.class);
@@ -184,7 +180,6 @@ class ThreeContainersTest {
     }
 
     @Test
-    @Tag("K2")
     void replicasHaveOneDigestAtOneIndex() {
         Stock first = containers.get(0).get(Stock.class);
         for (int i = 0; i < 20; i++) {
@@ -209,7 +204,6 @@ class ThreeContainersTest {
     }
 
     @Test
-    @Tag("M4")
     void writeThatIsNotToBeForwardedNamesTheLeader() {
         Container leader = leader();
         assertTrue(leader.get(Ledger.class).addAtLeader(1) > 0);
@@ -224,8 +218,6 @@ class ThreeContainersTest {
     }
 
     @Test
-    @Tag("M3")
-    @Tag("M16")
     void withoutAQuorumWritesAreRefusedAndLocalReadsWork() {
         containers.get(0).get(Ledger.class).add(3);
         Container last = leader();

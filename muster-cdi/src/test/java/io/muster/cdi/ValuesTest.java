@@ -38,11 +38,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What goes in comes out: every kind of value as argument, state and result, and every kind of failure. */
-@Tag("M8")
 class ValuesTest {
     private static Container container;
     private static Everything bean;

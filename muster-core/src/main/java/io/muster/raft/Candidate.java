@@ -7,7 +7,7 @@ import java.util.List;
  * Asks whether it could win (pre-vote, which changes nothing anywhere), then asks for votes in a new term. Each round
  * has its own number and its own count, so that late answers of another round count for nothing (E3).
  */
-final class Candidate implements Part {
+final class Candidate implements RoleState {
     private final ReplicaState state;
     private final boolean pre;
     private final boolean asked;
@@ -29,7 +29,7 @@ final class Candidate implements Part {
     }
 
     /** Starts a round that asks only; a single voter goes straight on. */
-    static Part preVote(ReplicaState state) {
+    static RoleState preVote(ReplicaState state) {
         state.leader = 0;
         Candidate candidate = new Candidate(state, true, false);
         candidate.tally.count(state.config.self(), true);
@@ -42,7 +42,7 @@ final class Candidate implements Part {
     }
 
     /** Asks for votes in a new term, at once if the leader has {@code asked} for it. */
-    static Part campaign(ReplicaState state, boolean asked) {
+    static RoleState campaign(ReplicaState state, boolean asked) {
         state.enterTerm(state.term() + 1);
         state.vote(state.config.self());
         Candidate candidate = new Candidate(state, false, asked);
@@ -76,7 +76,7 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onTick() {
+    public RoleState onTick() {
         // always back to the pre-vote: a candidate that was cut off must not raise its term at every timeout
         return state.now() >= deadline ? preVote(state) : this;
     }
@@ -87,7 +87,7 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onVoteReply(Message.VoteReply message) {
+    public RoleState onVoteReply(Message.VoteReply message) {
         if (message.pre() != pre || message.round() != round) {
             return this;
         }
@@ -96,7 +96,7 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onPersisted() {
+    public RoleState onPersisted() {
         if (!pre && state.effects.persisted() >= voteSequence) {
             tally.count(state.config.self(), true);
             return decide();
@@ -104,7 +104,7 @@ final class Candidate implements Part {
         return this;
     }
 
-    private Part decide() {
+    private RoleState decide() {
         if (!tally.won()) {
             return this;
         }
@@ -112,39 +112,39 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onAppend(Message.Append message) {
+    public RoleState onAppend(Message.Append message) {
         return new Follower(state).onAppend(message);
     }
 
     @Override
-    public Part onHeartbeat(Message.Heartbeat message) {
+    public RoleState onHeartbeat(Message.Heartbeat message) {
         return new Follower(state).onHeartbeat(message);
     }
 
     @Override
-    public Part onSnapshotOffer(Message.SnapshotOffer message) {
+    public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
         return new Follower(state).onSnapshotOffer(message);
     }
 
     @Override
-    public Part onTimeoutNow(Message.TimeoutNow message) {
+    public RoleState onTimeoutNow(Message.TimeoutNow message) {
         return new Follower(state).onTimeoutNow(message);
     }
 
     @Override
-    public Part onMembershipAsked(long request, List<Membership.Change> changes) {
+    public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
         state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(0)));
         return this;
     }
 
     @Override
-    public Part onTransferAsked(long request, long target) {
+    public RoleState onTransferAsked(long request, long target) {
         state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(0)));
         return this;
     }
 
     @Override
-    public Part onProposed(List<Proposal> proposals) {
+    public RoleState onProposed(List<Proposal> proposals) {
         for (Proposal proposal : proposals) {
             state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(0)));
         }
@@ -152,13 +152,13 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onReadAsked(long read, boolean lease) {
+    public RoleState onReadAsked(long read, boolean lease) {
         state.effects.add(new Effect.RefuseRead(read, new Refusal.NotLeader(0)));
         return this;
     }
 
     @Override
-    public Part onReadIndex(Message.ReadIndex message) {
+    public RoleState onReadIndex(Message.ReadIndex message) {
         state.effects.sendWhenDurable(
                 new Message.ReadIndexReply(
                         message.group(), message.to(), message.from(), state.term(), message.read(), false, 0),
@@ -167,12 +167,12 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onUnreachable(long peer) {
+    public RoleState onUnreachable(long peer) {
         return this;
     }
 
     @Override
-    public Part onReachable(long peer) {
+    public RoleState onReachable(long peer) {
         // it may have missed the question; it asks as well now, and one of the two must be the first
         if (pre) {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
@@ -182,17 +182,17 @@ final class Candidate implements Part {
     }
 
     @Override
-    public Part onAppendReply(Message.AppendReply message) {
+    public RoleState onAppendReply(Message.AppendReply message) {
         return this;
     }
 
     @Override
-    public Part onHeartbeatReply(Message.HeartbeatReply message) {
+    public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         return this;
     }
 
     @Override
-    public Part onFetched(long reader, List<Entry> entries) {
+    public RoleState onFetched(long reader, List<Entry> entries) {
         return this;
     }
 

@@ -3,7 +3,7 @@ package io.muster.raft;
 import java.util.List;
 
 /** Takes entries from the leader of its term, or waits for one to appear. */
-final class Follower implements Part {
+final class Follower implements RoleState {
     private final ReplicaState state;
     private long deadline;
     // highest index received in this term and found equal to the leader's log (S9)
@@ -41,7 +41,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onTick() {
+    public RoleState onTick() {
         if (state.now() < deadline) {
             return this;
         }
@@ -74,7 +74,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onAppend(Message.Append message) {
+    public RoleState onAppend(Message.Append message) {
         hear(message.from(), message.commit());
         EntryId prev = message.prev();
         if (prev.index() < state.log.base().index()) {
@@ -99,7 +99,7 @@ final class Follower implements Part {
      * Begins with entries that a snapshot covers. They are committed, so this leader holds the same ones, and the logs
      * agree at least up to there.
      */
-    private Part onOldAppend(Message.Append message) {
+    private RoleState onOldAppend(Message.Append message) {
         EntryId base = state.log.base();
         long skipped =
                 Math.min(message.entries().size(), base.index() - message.prev().index());
@@ -121,7 +121,7 @@ final class Follower implements Part {
      * learns from the offer that they are committed.
      */
     @Override
-    public Part onSnapshotOffer(Message.SnapshotOffer message) {
+    public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
         EntryId last = message.mark().last();
         hear(message.from(), last.index());
         boolean covered = last.index() <= state.commit();
@@ -182,7 +182,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onHeartbeat(Message.Heartbeat message) {
+    public RoleState onHeartbeat(Message.Heartbeat message) {
         hear(message.from(), message.commit());
         state.commitTo(Math.min(message.commit(), verified));
         if (message.binding()) {
@@ -241,7 +241,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onStoodStill(long since) {
+    public RoleState onStoodStill(long since) {
         if (state.rests()) {
             // its node could not have noticed that the silence has ended
             wake(since);
@@ -257,7 +257,7 @@ final class Follower implements Part {
 
     /** Without a pre-vote: the others still hear the leader, who has asked for this. */
     @Override
-    public Part onTimeoutNow(Message.TimeoutNow message) {
+    public RoleState onTimeoutNow(Message.TimeoutNow message) {
         boolean complete = state.log.last().equals(message.last())
                 && state.durability.durableIndex() == message.last().index();
         return complete && state.votes() && state.mayStand() && !state.config.witness()
@@ -266,19 +266,19 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onMembershipAsked(long request, List<Membership.Change> changes) {
+    public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
         state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(state.leader)));
         return this;
     }
 
     @Override
-    public Part onTransferAsked(long request, long target) {
+    public RoleState onTransferAsked(long request, long target) {
         state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(state.leader)));
         return this;
     }
 
     @Override
-    public Part onReadAsked(long read, boolean lease) {
+    public RoleState onReadAsked(long read, boolean lease) {
         if (state.leader == 0) {
             state.effects.add(new Effect.RefuseRead(read, new Refusal.NotLeader(0)));
         } else {
@@ -291,7 +291,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onProposed(List<Proposal> proposals) {
+    public RoleState onProposed(List<Proposal> proposals) {
         for (Proposal proposal : proposals) {
             state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(state.leader)));
         }
@@ -299,7 +299,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onUnreachable(long peer) {
+    public RoleState onUnreachable(long peer) {
         if (peer == state.leader) {
             // evidence, not proof: the pre-vote of the others decides
             state.leader = 0;
@@ -313,7 +313,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onReachable(long peer) {
+    public RoleState onReachable(long peer) {
         if (state.rests() && peer == state.leader) {
             // it may have been started anew, and not know that it led
             wake(state.now());
@@ -326,7 +326,7 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onReadIndex(Message.ReadIndex message) {
+    public RoleState onReadIndex(Message.ReadIndex message) {
         state.effects.sendWhenDurable(
                 new Message.ReadIndexReply(
                         message.group(), message.to(), message.from(), state.term(), message.read(), false, 0),
@@ -335,12 +335,12 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onAppendReply(Message.AppendReply message) {
+    public RoleState onAppendReply(Message.AppendReply message) {
         return this;
     }
 
     @Override
-    public Part onHeartbeatReply(Message.HeartbeatReply message) {
+    public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         if (state.rests() && message.from() == state.leader) {
             // whoever answers a leader does not lead any more
             wake(state.now());
@@ -349,17 +349,17 @@ final class Follower implements Part {
     }
 
     @Override
-    public Part onVoteReply(Message.VoteReply message) {
+    public RoleState onVoteReply(Message.VoteReply message) {
         return this;
     }
 
     @Override
-    public Part onPersisted() {
+    public RoleState onPersisted() {
         return this;
     }
 
     @Override
-    public Part onFetched(long reader, List<Entry> entries) {
+    public RoleState onFetched(long reader, List<Entry> entries) {
         return this;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * index; it commits only entries of its own term by counting (thesis, section 3.6.2), and steps down when it has not
  * heard a majority for an election timeout or when its own disk does not answer for that long.
  */
-final class Leader implements Part {
+final class Leader implements RoleState {
     private record Uncommitted(long lastIndex, long bytes) {}
 
     private final ReplicaState state;
@@ -21,7 +21,7 @@ final class Leader implements Part {
     private final LeadershipTransfer transfer;
     private final ReadRounds reads = new ReadRounds();
     private final LeaderLease lease;
-    private final Silence silence;
+    private final Quiescence silence;
     private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
     private long uncommittedBytes;
     private long round;
@@ -37,7 +37,7 @@ final class Leader implements Part {
         this.reconfiguration = new Reconfiguration(state, replication);
         this.lease = new LeaderLease(state.config.timing());
         this.transfer = new LeadershipTransfer(state, replication, lease);
-        this.silence = new Silence(state, replication);
+        this.silence = new Quiescence(state, replication);
         state.restUntil = ReplicaState.NEVER;
     }
 
@@ -111,7 +111,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onTick() {
+    public RoleState onTick() {
         if (silence.lasts()) {
             return this;
         }
@@ -141,7 +141,7 @@ final class Leader implements Part {
     }
 
     /** Follows whoever comes next, and answers nobody any more. */
-    Part stepDown() {
+    RoleState stepDown() {
         leave();
         state.leader = 0;
         state.leaderContact = ReplicaState.NEVER;
@@ -184,7 +184,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onProposed(List<Proposal> proposals) {
+    public RoleState onProposed(List<Proposal> proposals) {
         silence.wake();
         List<Entry> entries = new ArrayList<>(proposals.size());
         long index = state.log.lastIndex();
@@ -232,12 +232,12 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onPersisted() {
+    public RoleState onPersisted() {
         return advance();
     }
 
     /** Somebody holds more than before, perhaps this replica itself. */
-    private Part advance() {
+    private RoleState advance() {
         if (state.commit() < state.log.lastIndex()) {
             maybeCommit();
         }
@@ -273,7 +273,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onMembershipAsked(long request, List<Membership.Change> changes) {
+    public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
         silence.wake();
         Refusal refusal = reconfiguration.refusal(changes);
         answer(request, refusal);
@@ -284,7 +284,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onTransferAsked(long request, long target) {
+    public RoleState onTransferAsked(long request, long target) {
         silence.wake();
         answer(request, transfer.begin(target));
         return this;
@@ -295,17 +295,17 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onSnapshotOffer(Message.SnapshotOffer message) {
+    public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
         throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
     }
 
     @Override
-    public Part onTimeoutNow(Message.TimeoutNow message) {
+    public RoleState onTimeoutNow(Message.TimeoutNow message) {
         throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
     }
 
     @Override
-    public Part onAppendReply(Message.AppendReply message) {
+    public RoleState onAppendReply(Message.AppendReply message) {
         Progress from = replication.peer(message.from());
         if (message.accepted() && message.match() > state.log.lastIndex()) {
             // it has taken a snapshot from a follower of a later leader, and so holds more than there is here
@@ -321,7 +321,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onHeartbeatReply(Message.HeartbeatReply message) {
+    public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         Progress from = replication.peer(message.from());
         // round 0 only teaches a term, to an earlier leadership of this node
         if (from != null && message.round() > 0) {
@@ -339,13 +339,13 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onReadAsked(long read, boolean byLease) {
+    public RoleState onReadAsked(long read, boolean byLease) {
         ask(0, read, byLease);
         return this;
     }
 
     @Override
-    public Part onReadIndex(Message.ReadIndex message) {
+    public RoleState onReadIndex(Message.ReadIndex message) {
         ask(message.from(), message.read(), message.lease());
         return this;
     }
@@ -416,7 +416,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onUnreachable(long peer) {
+    public RoleState onUnreachable(long peer) {
         Progress progress = replication.peer(peer);
         if (progress != null) {
             replication.restart(progress);
@@ -436,7 +436,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onStoodStill(long since) {
+    public RoleState onStoodStill(long since) {
         silence.end(since);
         return onTick();
     }
@@ -447,7 +447,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onReachable(long peer) {
+    public RoleState onReachable(long peer) {
         Progress progress = replication.peer(peer);
         if (progress != null) {
             silence.wake();
@@ -459,7 +459,7 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onFetched(long reader, List<Entry> entries) {
+    public RoleState onFetched(long reader, List<Entry> entries) {
         Progress progress = replication.peer(reader);
         if (progress != null) {
             replication.fetched(progress, entries);
@@ -468,17 +468,17 @@ final class Leader implements Part {
     }
 
     @Override
-    public Part onAppend(Message.Append message) {
+    public RoleState onAppend(Message.Append message) {
         throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
     }
 
     @Override
-    public Part onHeartbeat(Message.Heartbeat message) {
+    public RoleState onHeartbeat(Message.Heartbeat message) {
         throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
     }
 
     @Override
-    public Part onVoteReply(Message.VoteReply message) {
+    public RoleState onVoteReply(Message.VoteReply message) {
         return this;
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replica {
     private final ReplicaState state;
-    private Part part;
+    private RoleState part;
     private boolean started;
     private @Nullable String halted;
 

@@ -41,7 +41,7 @@ final class ReplicaState {
     long leader;
     /** Tick of the last message of the leader, {@link #NEVER} if none. */
     long leaderContact = NEVER;
-    /** Until this tick the group is silent, and the nodes tell whether its members live; see {@link Silence}. */
+    /** Until this tick the group is silent, and the nodes tell whether its members live; see {@link Quiescence}. */
     long restUntil = NEVER;
     /** No vote leaves before this tick, whatever the term: a lease of a leader is built on that. */
     private long withheldUntil = NEVER;

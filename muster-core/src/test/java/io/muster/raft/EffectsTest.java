@@ -30,7 +30,6 @@ class EffectsTest {
 
     @Test
     @Tag("L7")
-    @Tag("F8")
     void aHungDiskDoesNotPileUpMessagesForEverAndTheNewestLeave() {
         write();
         effects.take();

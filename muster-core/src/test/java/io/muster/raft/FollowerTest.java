@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FollowerTest {
@@ -18,7 +17,6 @@ class FollowerTest {
     }
 
     @Test
-    @Tag("R16")
     void acknowledgesOnlyWhatIsDurable() {
         Probe follower = Probe.fresh(1);
         List<Effect> stored = follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1), entry(2, 1)));
@@ -49,7 +47,6 @@ class FollowerTest {
     }
 
     @Test
-    @Tag("M-b5")
     void refusesAGapAndSaysWhereItsLogEnds() {
         Probe follower = new Probe(1, Probe.log(1, 0, 1, 1), 1, 2, 3);
         Message.AppendReply reply = messages(
@@ -68,7 +65,6 @@ class FollowerTest {
     }
 
     @Test
-    @Tag("M-b4")
     void replacesADivergentSuffix() {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1, 2, 3);
         List<Effect> effects = follower.receive(append(3, new EntryId(1, 1), 0, entry(2, 3), entry(3, 3)));
@@ -137,7 +133,6 @@ class FollowerTest {
     }
 
     @Test
-    @Tag("M-b7")
     void appliesOnlyWhatIsCommittedAndDurableHere() {
         Probe follower = Probe.fresh(1);
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1), entry(2, 1)));
@@ -218,7 +213,6 @@ class FollowerTest {
     }
 
     @Test
-    @Tag("M-b8")
     void readsItsOldEntriesBackToApplyThemAfterARestart() {
         TermRuns runs = new TermRuns();
         runs.add(1, 1);

@@ -10,14 +10,12 @@ import io.muster.raft.Membership.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GroupTest {
     private static final List<Standing> STANDINGS = List.of(Standing.GONE, Standing.LEARNER, Standing.VOTER);
 
     @Test
-    @Tag("M1")
     void electsALeaderAndCommits() {
         ToyGroup group = new ToyGroup(3, 1);
         group.run(100);
@@ -29,7 +27,6 @@ class GroupTest {
     }
 
     @Test
-    @Tag("R-b1")
     void aSingleVoterLeadsByItself() {
         ToyGroup group = new ToyGroup(1, 1);
         group.run(30);
@@ -39,8 +36,6 @@ class GroupTest {
     }
 
     @Test
-    @Tag("R5")
-    @Tag("M-b11")
     void anIsolatedFollowerNeitherRaisesItsTermNorDisturbsWhenItReturns() {
         ToyGroup group = new ToyGroup(3, 5);
         group.run(100);
@@ -58,7 +53,6 @@ class GroupTest {
     }
 
     @Test
-    @Tag("R4")
     void shortTimeoutsElectOneLeaderThatStaysAndIsReplacedWhenItDies() {
         // 50 ms, 150 ms and jitter 1 in ticks of 10 ms
         ElectionTiming timing = new ElectionTiming(5, 15, 15);
@@ -80,7 +74,6 @@ class GroupTest {
     }
 
     @Test
-    @Tag("M-b4")
     void randomCrashesLossAndPartitionsNeverSplitTheHistory() {
         int committed = 0;
         for (long seed = 0; seed < 120; seed++) {

@@ -29,7 +29,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("M3")
     void sendsToFollowersInTheSameStepAsItsOwnAppend() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
@@ -43,7 +42,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("R3")
     void doesNotCountItsOwnUnsyncedTail() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
@@ -67,7 +65,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("R7")
     void neverCommitsAnEntryOfAnEarlierTermByCounting() {
         // figure 8 of the paper: entry 2 of term 2 is on a majority, but only the no-op of term 4 commits it
         Probe leader = new Probe(1, Probe.log(3, 0, 1, 2), 1, 2, 3).lead(2);
@@ -79,7 +76,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("R15")
     void goesBackByTermsWhenLogsDiffer() {
         long[] terms = new long[1_000];
         java.util.Arrays.fill(terms, 1);
@@ -133,7 +129,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("R6")
     void pipelinesInsideItsWindow() {
         ReplicationLimits two = new ReplicationLimits(1 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 10);
         Probe leader = new Probe(1, Restored.empty(), two, 1, 2, 3).lead(2);
@@ -164,7 +159,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("M-b5")
     void noticesALostAppendByTheNextHeartbeat() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
@@ -182,7 +176,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("B44")
     void asksAgainForAnAcknowledgementThatIsMissing() {
         // found by the simulator: with a full window and a lost acknowledgement nothing would ever move again
         Probe leader = leader();
@@ -257,7 +250,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("M-b11")
     void stepsDownWithoutAQuorumWithinATimeout() {
         Probe leader = leader();
         leader.tick(Probe.TIMING.electionTicks() + 1);
@@ -377,7 +369,6 @@ class LeaderTest {
 
     /** F13: else the leader would wait for ever for a follower that lacks what it had acknowledged. */
     @Test
-    @Tag("F13")
     void aVoterThatHasLostWhatItHadAcknowledgedIsNoticedAndServedFromWhereItIs() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));
@@ -397,7 +388,6 @@ class LeaderTest {
     }
 
     @Test
-    @Tag("B35")
     void anAcknowledgementFromBeforeALossCommitsNothing() {
         Probe leader = leader();
         leader.receive(leader.ack(2, 1));

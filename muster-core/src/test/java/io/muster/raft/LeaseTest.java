@@ -150,7 +150,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("B30")
     void aBoundVoterVotesForNobodyEvenIfItsConnectionToTheLeaderBreaks() {
         Probe voter = bound();
         voter.step(new Input.PeerUnreachable(2));
@@ -196,7 +195,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("B19")
     void aLeaderThatTellsAnotherOneToCampaignReadsByItselfNoMore() {
         lease(0);
         assertNotNull(leader.replica.lease());

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.raft.Membership.Change;
 import io.muster.raft.Membership.Standing;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReconfigurationTest {
@@ -184,7 +183,6 @@ class ReconfigurationTest {
 
     /** B17, B22, E4: only who holds everything is told, and then needs neither timeout nor pre-vote. */
     @Test
-    @Tag("B17")
     void aTransferWaitsForTheLogAndThenElectsAtOnce() {
         Probe leader = leader();
         leader.step(Probe.propose(1));

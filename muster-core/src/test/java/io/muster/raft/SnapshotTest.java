@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
@@ -255,7 +254,6 @@ class SnapshotTest {
 
     /** A crash between the name of the snapshot and the record in the log. */
     @Test
-    @Tag("B64")
     void aRestartWithASnapshotThatTheLogHasNotHeardOfGoesOnBehindIt() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2).with(mark(9, 2)), 1, 2, 3);
         assertEquals(9, follower.replica.status().commit());
@@ -293,7 +291,6 @@ class SnapshotTest {
     }
 
     @Test
-    @Tag("B65")
     void aLogThatBeginsBehindAMissingSnapshotIsRefused() {
         TermRuns runs = new TermRuns();
         runs.startAt(new EntryId(7, 1));
@@ -319,7 +316,6 @@ class SnapshotTest {
     }
 
     @Test
-    @Tag("B55")
     void aSnapshotIsOfferedWithTheMembersOfItsLastEntry() {
         Probe leader = leader();
         leader.step(new Input.MembershipAsked(

@@ -20,7 +20,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("M2")
     void grantsAVoteOnlyAfterItIsDurable() {
         Probe voter = Probe.fresh(1);
         List<Effect> asked = voter.receive(vote(2, 1, EntryId.ZERO));
@@ -34,7 +33,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("M-b2")
     void grantsOneVotePerTermAlsoAfterARestart() {
         Probe voter = new Probe(1, Probe.log(5, 2), 1, 2, 3);
         List<Effect> second = voter.receive(vote(3, 5, new EntryId(9, 4)));
@@ -71,7 +69,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("R5")
     void aPreVoteChangesNothing() {
         Probe voter = new Probe(1, Probe.log(4, 2), 1, 2, 3);
         List<Effect> effects = voter.receive(preVote(3, 9, EntryId.ZERO));
@@ -113,7 +110,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("M-b3")
     void asksForVotesOnlyAfterItsOwnVoteIsDurable() {
         Probe candidate = Probe.fresh(1);
         Message.Vote asked = candidate.campaign();
@@ -144,7 +140,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("M-b18")
     void aCandidateThatHearsNobodyNeverRaisesItsTerm() {
         Probe candidate = Probe.fresh(1);
         candidate.tick(60_000);
@@ -152,7 +147,6 @@ class VotingTest {
     }
 
     @Test
-    @Tag("M1")
     void timeoutsAreDrawnAnewForEveryRound() {
         Probe candidate = Probe.fresh(1);
         long[] gaps = new long[8];

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,10 +32,6 @@ class ClusterIT {
     private Path directory;
 
     @Test
-    @Tag("M1")
-    @Tag("M3")
-    @Tag("M4")
-    @Tag("M7")
     void writesThroughAnyNodeAreReadOnEveryOther() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
@@ -178,9 +173,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("M-b6")
-    @Tag("M-b8")
-    @Tag("M-b13")
     void killedLeadersAndAKilledClusterLoseNothingAndDoubleNothing() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
@@ -223,8 +215,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("M-b1")
-    @Tag("M-b7")
     void withTwoOfThreeDownNothingIsPromised() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
@@ -250,8 +240,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("M-b12")
-    @Tag("M18")
     void aStoppedFollowerHarmsNobodyAndAStoppedLeaderLosesNothing() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();

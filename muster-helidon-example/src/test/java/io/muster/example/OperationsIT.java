@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +51,6 @@ class OperationsIT {
 
     /** While n2 is away, n1 is needed for every write, though it has lost all that it had. */
     @Test
-    @Tag("F12")
     void nodesThatWereWipedAwayOrRestartedTakePartAgain() {
         run(
                 "operations",
@@ -62,7 +60,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("M11")
     void aNodeThatWasAwayForManyWritesGetsASnapshotAndTheRestOfTheLog() {
         assumeTrue(MANY_WRITES > 0, "skipped: takes minutes; ask for it with -Dmuster.writes=200000");
         run(
@@ -75,7 +72,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("F7")
     void aLeaderWithAFullDiskLetsOthersLeadAndComesBackByItself() {
         List<SmallDisk> disks = new ArrayList<>();
         try {

@@ -10,6 +10,14 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
+import io.muster.node.call.CallFuture;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.Request;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
@@ -42,11 +50,11 @@ final class Administrator implements Administration {
     /** What a leader has said to a motion: without a refusal it has begun, or there is nothing to do. */
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 
-    private final NodeParts parts;
+    private final NodeComponents parts;
     private final Mailbox<Request> loop;
     private final GroupRegistrar registrar;
 
-    Administrator(NodeParts parts, Mailbox<Request> loop) {
+    Administrator(NodeComponents parts, Mailbox<Request> loop) {
         this.parts = parts;
         this.loop = loop;
         this.registrar = new GroupRegistrar(parts);
@@ -73,7 +81,7 @@ final class Administrator implements Administration {
         if (distinct != changes.size()) {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "a node is changed twice: " + changes);
         }
-        Motion motion = Motion.members(changes);
+        AdminRequest motion = AdminRequest.members(changes);
         // the lasting ones first, the catalogue among them: what is created from then on begins with the new members
         boolean earlier = begun;
         for (LocalGroup unit : parts.table().lasting().values()) {
@@ -107,7 +115,7 @@ final class Administrator implements Administration {
         Standing standing = member == null ? Standing.GONE : member.standing();
         boolean found = member == null
                 || change.address().isEmpty()
-                || Profile.of(member).address().equals(change.address());
+                || MemberInfo.of(member).address().equals(change.address());
         return found
                 && switch (change.kind()) {
                     case ADD, ADD_LEARNER -> standing != Standing.GONE;
@@ -140,7 +148,7 @@ final class Administrator implements Administration {
     @Override
     public void transfer(String group, String id, Duration timeout) {
         long key = NodeKey.of(id);
-        until(unit(group), Motion.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
+        until(unit(group), AdminRequest.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
     }
 
     @Override
@@ -148,7 +156,7 @@ final class Administrator implements Administration {
         LocalGroup unit = unit(group);
         long present = unit.driver().snapshot().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
-        until(unit, Motion.leader(0), another, deadline(timeout), false);
+        until(unit, AdminRequest.leader(0), another, deadline(timeout), false);
     }
 
     private LocalGroup unit(String group) {
@@ -161,7 +169,8 @@ final class Administrator implements Administration {
      *
      * @param earlier whether the same has begun in other groups
      */
-    private void until(LocalGroup unit, Motion motion, Predicate<Status> fulfilled, long deadline, boolean earlier) {
+    private void until(
+            LocalGroup unit, AdminRequest motion, Predicate<Status> fulfilled, long deadline, boolean earlier) {
         MusterException refusal = null;
         boolean begun = earlier;
         boolean heard = motion.changes().isEmpty();
@@ -175,7 +184,7 @@ final class Administrator implements Administration {
             }
             String name = unit.handle().name();
             if (!unit.equals(parts.groups().get(name))) {
-                throw Tenure.deleted(name, null);
+                throw GroupLifetime.deleted(name, null);
             }
             long now = parts.surroundings().nanoTime();
             if (deadline - now <= 0) {
@@ -215,7 +224,7 @@ final class Administrator implements Administration {
      * @param begun whether something may have begun, so that no failure may say that nothing has
      * @return index
      */
-    private long known(LocalGroup unit, Motion motion, long deadline, boolean begun) {
+    private long known(LocalGroup unit, AdminRequest motion, long deadline, boolean begun) {
         long patience = parts.config().timing().electionTimeout().toNanos();
         while (true) {
             long left = Math.max(0, deadline - parts.surroundings().nanoTime());
@@ -250,7 +259,7 @@ final class Administrator implements Administration {
     }
 
     /** Whether this node was to be removed, and is. */
-    private boolean leaves(LocalGroup unit, Motion motion) {
+    private boolean leaves(LocalGroup unit, AdminRequest motion) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
         return motion.changes().contains(own) && hasLeft(unit);
     }
@@ -263,14 +272,14 @@ final class Administrator implements Administration {
         return new MembershipException(
                 MembershipException.Reason.UNFINISHED,
                 "it may have begun, and has not ended; the members are "
-                        + Profile.names(unit.driver().snapshot().status().membership())
+                        + MemberInfo.names(unit.driver().snapshot().status().membership())
                         + "; the same call goes on with it"
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }
 
-    private Reply ask(LocalGroup unit, Motion motion, long nanos) {
+    private Reply ask(LocalGroup unit, AdminRequest motion, long nanos) {
         CallFuture<Boolean> begun = new CallFuture<>(parts.surroundings());
-        Steward.Answer answer = refusal -> {
+        MembershipCoordinator.Answer answer = refusal -> {
             if (refusal == null) {
                 begun.settle(true);
             } else {

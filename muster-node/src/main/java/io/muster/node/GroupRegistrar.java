@@ -6,6 +6,11 @@ import io.muster.GroupException;
 import io.muster.GroupException.Reason;
 import io.muster.MusterNode;
 import io.muster.log.LogOptions;
+import io.muster.node.groups.GroupCatalog;
+import io.muster.node.groups.GroupTable;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.storage.GroupIds;
 import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.Map;
@@ -14,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Creates and deletes groups: has the {@link Catalogue} changed, and waits until this node has followed. Runs on the
+ * Creates and deletes groups: has the {@link GroupCatalog} changed, and waits until this node has followed. Runs on the
  * caller's thread. Both may be repeated at will, since they say what shall be.
  */
 final class GroupRegistrar {
@@ -22,10 +27,10 @@ final class GroupRegistrar {
     /** Between two questions for a name that is not free yet. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final NodeParts parts;
+    private final NodeComponents parts;
     private final GroupTable table;
 
-    GroupRegistrar(NodeParts parts) {
+    GroupRegistrar(NodeComponents parts) {
         this.parts = parts;
         this.table = parts.table();
     }
@@ -40,9 +45,9 @@ final class GroupRegistrar {
         }
         demandFree(name);
         long deadline = now() + timeout.toNanos();
-        Catalogue.Answer answer = lookedFor(name, kind, deadline);
-        while (answer.verdict() == Catalogue.Verdict.ENDING || answer.verdict() == Catalogue.Verdict.CHANGED) {
-            if (answer.verdict() == Catalogue.Verdict.ENDING) {
+        GroupCatalog.Answer answer = lookedFor(name, kind, deadline);
+        while (answer.verdict() == GroupCatalog.Verdict.ENDING || answer.verdict() == GroupCatalog.Verdict.CHANGED) {
+            if (answer.verdict() == GroupCatalog.Verdict.ENDING) {
                 long next = now() + PAUSE_NANOS;
                 String missing = "the group that had the name before has not ended on a majority";
                 await(name, missing, () -> now() - next >= 0, deadline);
@@ -65,10 +70,10 @@ final class GroupRegistrar {
         };
     }
 
-    private Catalogue.Answer lookedFor(String name, String kind, long deadline) {
-        Catalogue catalogue = level(name, deadline);
+    private GroupCatalog.Answer lookedFor(String name, String kind, long deadline) {
+        GroupCatalog catalogue = level(name, deadline);
         long ended = catalogue.ended();
-        return ask(name, new Catalogue.Create(name, kind, limit(), ended, data()), deadline);
+        return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
     }
 
     /** No more than half of those that the log takes: deleted ones end late on a node that was down. */
@@ -78,7 +83,7 @@ final class GroupRegistrar {
     }
 
     /** What is listed now, and not a while ago. */
-    private Catalogue level(String name, long deadline) {
+    private GroupCatalog level(String name, long deadline) {
         list().handle().catchUp(Duration.ofNanos(left(name, deadline)));
         return Objects.requireNonNull(table.catalogue());
     }
@@ -111,29 +116,29 @@ final class GroupRegistrar {
             return;
         }
         long deadline = now() + timeout.toNanos();
-        Catalogue catalogue = level(name, deadline);
-        Catalogue.Listed known = catalogue.groups().get(name);
+        GroupCatalog catalogue = level(name, deadline);
+        GroupCatalog.Listed known = catalogue.groups().get(name);
         if (known == null) {
             // one that was created before the application brought along another one of its name can still go
             demandFree(name);
         }
         // perhaps an order that was under way has just created it; if not, it will not do so any more
         int id = known == null
-                ? ask(name, new Catalogue.Delete(name, 0), deadline).id()
+                ? ask(name, new GroupCatalog.Delete(name, 0), deadline).id()
                 : known.id();
         if (id != 0) {
-            ask(name, new Catalogue.Delete(name, id), deadline);
+            ask(name, new GroupCatalog.Delete(name, id), deadline);
             awaitEnd(name, id, catalogue, deadline);
         }
     }
 
-    private void awaitEnd(String name, int id, Catalogue catalogue, long deadline) {
+    private void awaitEnd(String name, int id, GroupCatalog catalogue, long deadline) {
         // until this node has heard of it, it lists the group as it was
         await(
                 name,
                 "it was deleted, and has not ended on a majority",
                 () -> {
-                    Catalogue.Listed listed = catalogue.groups().get(name);
+                    GroupCatalog.Listed listed = catalogue.groups().get(name);
                     return (listed == null || listed.id() != id) && !runs(name, id);
                 },
                 deadline);
@@ -151,7 +156,7 @@ final class GroupRegistrar {
         for (LocalGroup unit : table.lasting().values()) {
             for (Membership.Member each :
                     unit.driver().snapshot().status().committed().members()) {
-                long data = Profile.of(each).data();
+                long data = MemberInfo.of(each).data();
                 if (data != 0) {
                     all.put(each.key(), data);
                 }
@@ -164,7 +169,7 @@ final class GroupRegistrar {
         return Objects.requireNonNull(table.lasting().get(GroupIds.CATALOG_NAME));
     }
 
-    private Catalogue.Answer ask(String name, Catalogue.Order order, long deadline) {
+    private GroupCatalog.Answer ask(String name, GroupCatalog.Order order, long deadline) {
         return list().handle().write(order, Duration.ofNanos(left(name, deadline)));
     }
 

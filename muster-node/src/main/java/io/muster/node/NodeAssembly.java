@@ -7,12 +7,57 @@ import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
 import io.muster.discovery.Discovery;
 import io.muster.log.LogStore;
+import io.muster.node.bootstrap.AutoRepair;
+import io.muster.node.bootstrap.BootstrapHandshake;
+import io.muster.node.bootstrap.ClusterFormation;
+import io.muster.node.bootstrap.StartupPhase;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.Request;
+import io.muster.node.client.GroupView;
+import io.muster.node.client.StatusView;
+import io.muster.node.client.Watches;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.env.NodeThreads;
+import io.muster.node.env.TickClock;
+import io.muster.node.groups.GroupCatalog;
+import io.muster.node.groups.GroupFactory;
+import io.muster.node.groups.GroupReconciler;
+import io.muster.node.groups.GroupTable;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.peer.AddressBook;
+import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.KnownMembers;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodeContext;
+import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.peer.PeerAdmission;
+import io.muster.node.snapshots.SnapshotEvents;
+import io.muster.node.snapshots.SnapshotWorker;
+import io.muster.node.state.Applier;
+import io.muster.node.state.ApplierPool;
+import io.muster.node.state.ApplyProgress;
+import io.muster.node.state.SnapshotScheduler;
+import io.muster.node.storage.DiskSpaceMonitor;
+import io.muster.node.storage.ForcedRecovery;
+import io.muster.node.storage.GroupIds;
+import io.muster.node.storage.InitialVoters;
+import io.muster.node.storage.LogMaintenance;
+import io.muster.node.storage.LogWriter;
+import io.muster.node.storage.NodeStorage;
+import io.muster.node.storage.OfflineDataDirectory;
+import io.muster.node.storage.OrphanedGroups;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.transport.CannotListenException;
 import io.muster.transport.DisconnectReason;
-import io.muster.transport.Doorkeeper;
+import io.muster.transport.HandshakePolicy;
 import io.muster.transport.LinkBounds;
 import io.muster.transport.LinkTiming;
 import io.muster.transport.LocalNode;
@@ -21,7 +66,7 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.transport.TransportStats;
 import io.muster.wire.ClusterId;
-import io.muster.wire.Passport;
+import io.muster.wire.HandshakeInfo;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -46,41 +91,42 @@ import org.jspecify.annotations.Nullable;
  * Puts a node together, from the disk upwards, and wires its parts. Whatever was opened is closed again if a later step
  * fails.
  */
-final class NodeAssembly {
+public final class NodeAssembly {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     private final MusterConfig config;
     private final Map<String, CommandHandler> handlers;
     private final Map<String, Supplier<CommandHandler>> kinds;
-    private final @Nullable Catalogue catalogue;
+    private final @Nullable GroupCatalog catalogue;
     private final long schema;
-    private final Surroundings surroundings;
+    private final NodeEnvironment surroundings;
     private final Storage kept;
     private final @Nullable ClassLoader classLoader;
     private final RandomGenerator random;
     private final NodeHealth health = new NodeHealth();
     private final NodeMetrics metrics = new NodeMetrics();
     private final EventHub events;
-    private final Admission admission;
+    private final CallLimiter admission;
     private final TickClock clock;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
 
     /** Whose data lie where they lie by default. */
-    NodeAssembly(MusterConfig config, Map<String, CommandHandler> handlers, long schema, Surroundings surroundings) {
+    public NodeAssembly(
+            MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment surroundings) {
         this(config, handlers, Map.of(), schema, surroundings, Storage.STANDARD);
     }
 
-    NodeAssembly(
+    public NodeAssembly(
             MusterConfig config,
             Map<String, CommandHandler> handlers,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            Surroundings surroundings,
+            NodeEnvironment surroundings,
             Storage kept) {
         this.config = config;
         this.handlers = new LinkedHashMap<>(handlers);
         this.kinds = kinds;
-        this.catalogue = kinds.isEmpty() ? null : new Catalogue();
+        this.catalogue = kinds.isEmpty() ? null : new GroupCatalog();
         if (catalogue != null) {
             this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalogue));
         }
@@ -90,9 +136,9 @@ final class NodeAssembly {
         this.random = surroundings.random();
         this.events = new EventHub(surroundings);
         this.classLoader = Thread.currentThread().getContextClassLoader();
-        this.admission = new Admission(config.limits(), surroundings);
+        this.admission = new CallLimiter(config.limits(), surroundings);
         this.clock = new TickClock(surroundings.nanoTime(), config.timing());
-        Sight nothing = () -> "MUSTER-0103 this node is starting";
+        GroupView nothing = () -> "MUSTER-0103 this node is starting";
         this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, surroundings, nothing)));
     }
 
@@ -104,7 +150,7 @@ final class NodeAssembly {
         return events;
     }
 
-    Surroundings surroundings() {
+    NodeEnvironment surroundings() {
         return surroundings;
     }
 
@@ -126,28 +172,28 @@ final class NodeAssembly {
     /**
      * Opens everything and starts the threads, or starts to look for the founders of a cluster that is not there yet.
      */
-    RunningNode start() {
+    public RunningNode start() {
         GroupIds.of(handlers.keySet());
         ClusterId cluster = NodeStorage.cluster(config, surroundings, kept);
-        boolean allNamed = !Newcomer.joins(config)
+        boolean allNamed = !BootstrapHandshake.joins(config)
                 && !config.peers().discovered()
                 && config.peers().list().stream().allMatch(peer -> peer.id() != null);
         if (!allNamed && !cluster.known()) {
             demandSomebodyToJoin();
-            Newcomer door = new Newcomer(!Newcomer.joins(config), surroundings);
-            return waiting(door, transport -> new Founding(config, transport, door, discovery(transport)));
+            BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), surroundings);
+            return waiting(door, transport -> new ClusterFormation(config, transport, door, discovery(transport)));
         }
         try {
             return form(
                     NodeStorage.Origin.founding(namedFounders(), config.node().clusterName()), node -> {});
         } catch (StorageException damage) {
-            StoredData data = mendable(damage);
+            OfflineDataDirectory data = mendable(damage);
             if (data == null || !cluster.known()) {
                 throw damage;
             }
             return waiting(
-                    new Newcomer(false, surroundings),
-                    transport -> new Mending(config, damage, data, cluster, transport, discovery(transport)));
+                    new BootstrapHandshake(false, surroundings),
+                    transport -> new AutoRepair(config, damage, data, cluster, transport, discovery(transport)));
         }
     }
 
@@ -159,13 +205,13 @@ final class NodeAssembly {
         }
     }
 
-    private RunningNode waiting(Doorkeeper door, Function<Transport, Beginning> beginning) {
+    private RunningNode waiting(HandshakePolicy door, Function<Transport, StartupPhase> beginning) {
         Transport transport = open(ClusterId.UNKNOWN, List.of(), door, 0);
         return new StartingNode(this, transport, beginning.apply(transport)).begin();
     }
 
     /** The data that the others may give to this node again; null if that is for a person to decide. */
-    private @Nullable StoredData mendable(StorageException damage) {
+    private @Nullable OfflineDataDirectory mendable(StorageException damage) {
         Path directory = config.storage().dataDirectory();
         boolean alone = !config.peers().discovered()
                 && config.peers().list().stream()
@@ -177,7 +223,7 @@ final class NodeAssembly {
                 || !config.membership().autopilot().repair()) {
             return null;
         }
-        StoredData data = new StoredData(directory, kept, surroundings);
+        OfflineDataDirectory data = new OfflineDataDirectory(directory, kept, surroundings);
         if (data.repairedBefore()) {
             LOG.log(
                     Level.ERROR,
@@ -201,11 +247,11 @@ final class NodeAssembly {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
         NodeStorage storage = NodeStorage.open(config, origin, ids.values(), surroundings, kept);
         try {
-            new FormerGroups(storage, ids.values(), createsGroups())
+            new OrphanedGroups(storage, ids.values(), createsGroups())
                     .settle(config.storage().retired(), ids.keySet());
-            DiaryKeeper diary = new DiaryKeeper(storage.diary(), surroundings);
-            Acquaintances acquaintances = new Acquaintances(config, commands(), diary, surroundings);
-            List<ClusterId> givenUp = LastSurvivor.givenUp(storage.identity());
+            NodeMetadataWriter diary = new NodeMetadataWriter(storage.diary(), surroundings);
+            PeerAdmission acquaintances = new PeerAdmission(config, commands(), diary, surroundings);
+            List<ClusterId> givenUp = ForcedRecovery.givenUp(storage.identity());
             Transport transport =
                     open(storage.cluster(), givenUp, acquaintances, diary.now().life());
             try {
@@ -224,10 +270,11 @@ final class NodeAssembly {
     private Set<Integer> commands() {
         Set<Integer> all = new TreeSet<>();
         handlers.values().forEach(handler -> all.addAll(handler.commands()));
-        if (all.size() > Passport.COMMANDS_MAX) {
+        if (all.size() > HandshakeInfo.COMMANDS_MAX) {
             LOG.log(
                     Level.WARNING,
-                    () -> "this application has " + all.size() + " commands, and more than " + Passport.COMMANDS_MAX
+                    () -> "this application has " + all.size() + " commands, and more than "
+                            + HandshakeInfo.COMMANDS_MAX
                             + " are not compared with those of other members: call new ones only once all run this"
                             + " version");
             return Set.of();
@@ -235,7 +282,7 @@ final class NodeAssembly {
         return all;
     }
 
-    private VoterList namedFounders() {
+    private InitialVoters namedFounders() {
         TreeSet<String> ids = new TreeSet<>();
         ids.add(config.node().id());
         for (MusterConfig.Peer peer : config.peers().list()) {
@@ -244,11 +291,11 @@ final class NodeAssembly {
                 ids.add(id);
             }
         }
-        return VoterList.of(ids);
+        return InitialVoters.of(ids);
     }
 
     /** With the number of the process as it stands in the diary, 0 if it does not. */
-    private Transport open(ClusterId cluster, List<ClusterId> givenUp, Doorkeeper door, long life) {
+    private Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life) {
         MusterConfig.Node node = config.node();
         long incarnation = life == 0 ? random.nextLong() | 1 : life;
         LocalNode self = new LocalNode(node.id(), cluster, givenUp, node.clusterName(), incarnation, schema);
@@ -295,21 +342,22 @@ final class NodeAssembly {
             NodeStorage storage,
             Map<String, Integer> ids,
             Transport transport,
-            Acquaintances acquaintances,
-            DiaryKeeper diary,
+            PeerAdmission acquaintances,
+            NodeMetadataWriter diary,
             Consumer<RunningNode> first) {
-        Roster roster = new Roster();
+        KnownMembers roster = new KnownMembers();
         AddressBook addresses = new AddressBook(roster, config, diary.now().joins());
         NodeContext context =
                 new NodeContext(config, storage.cluster(), addresses, transport, acquaintances, health, metrics);
-        NodeLife life = new NodeLife(context, transport, addresses, discovery(transport), health, admission, events);
+        NodeSupervisor life =
+                new NodeSupervisor(context, transport, addresses, discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
         NodeThreads threads = threads(life, loop, storage, context, ids.values());
         long silence = clock.silence(config.timing());
-        PeerLiveness liveness = new PeerLiveness(context.self(), silence, life);
+        FailureDetector liveness = new FailureDetector(context.self(), silence, life);
         StatusView view = new StatusView(context, liveness, clock, health, threads);
-        GroupMaker maker =
-                new GroupMaker(ids.size(), clock, admission, events, surroundings, random, health, context, loop, view);
+        GroupFactory maker = new GroupFactory(
+                ids.size(), clock, admission, events, surroundings, random, health, context, loop, view);
         Map<String, LocalGroup> units = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();
@@ -318,13 +366,13 @@ final class NodeAssembly {
                     group.getValue(),
                     handlers.getOrDefault(name, CommandHandler.NONE),
                     storage.restored(group.getValue()),
-                    new Tenure(name),
+                    new GroupLifetime(name),
                     Objects.requireNonNull(watches.get(name)));
             loop.add(unit.driver());
             units.put(name, unit);
         }
         GroupTable table = new GroupTable(units, catalogue, kinds.keySet());
-        NodeParts parts = new NodeParts(
+        NodeComponents parts = new NodeComponents(
                 config,
                 roster,
                 table,
@@ -348,9 +396,9 @@ final class NodeAssembly {
         return node;
     }
 
-    private void launch(NodeThreads threads, Roster roster, NodeStorage storage) {
+    private void launch(NodeThreads threads, KnownMembers roster, NodeStorage storage) {
         warnAboutPeers(roster);
-        String warning = LastSurvivor.warning(storage.identity());
+        String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);
             LOG.log(Level.WARNING, warning);
@@ -364,30 +412,30 @@ final class NodeAssembly {
                         + names(roster));
     }
 
-    private @Nullable GroupKeeper keeper(GroupMaker maker, GroupTable table, NodeStorage storage) {
-        Catalogue known = catalogue;
+    private @Nullable GroupReconciler keeper(GroupFactory maker, GroupTable table, NodeStorage storage) {
+        GroupCatalog known = catalogue;
         LocalGroup list = table.lasting().get(GroupIds.CATALOG_NAME);
         if (known == null || list == null) {
             return null;
         }
         known.begin(list.state()::members);
-        return new GroupKeeper(maker, table, known, list, storage, kinds);
+        return new GroupReconciler(maker, table, known, list, storage, kinds);
     }
 
     private NodeThreads threads(
-            NodeLife life, NodeLoop loop, NodeStorage storage, NodeContext context, Collection<Integer> groups) {
+            NodeSupervisor life, NodeLoop loop, NodeStorage storage, NodeContext context, Collection<Integer> groups) {
         LogStore log = storage.log();
         MusterConfig.Snapshots how = config.snapshots();
-        Watermark watermark = new Watermark(storage.files(), config.storage(), health, metrics);
-        Housekeeper keeper = new Housekeeper(log, health, watermark);
+        DiskSpaceMonitor watermark = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
+        LogMaintenance keeper = new LogMaintenance(log, health, watermark);
         LogWriter writer = new LogWriter(log, loop.events(), keeper.bell()::wake, health::room);
-        CourierNews news = new CourierNews(loop.events(), loop.requests(), context);
-        SnapshotCourier courier = new SnapshotCourier(
-                storage.snapshots(), SnapshotCourier.pace(how.throttle()), random.nextLong() >>> 2, news);
+        SnapshotEvents news = new SnapshotEvents(loop.events(), loop.requests(), context);
+        SnapshotWorker courier = new SnapshotWorker(
+                storage.snapshots(), SnapshotWorker.pace(how.throttle()), random.nextLong() >>> 2, news);
         List<Applier> appliers = new ArrayList<>();
-        for (int left = Appliers.needed(groups.size(), !kinds.isEmpty()); left > 0; left--) {
-            Pulse pulse = new Pulse(surroundings::nanoTime);
-            SnapshotTaker taker = new SnapshotTaker(
+        for (int left = ApplierPool.needed(groups.size(), !kinds.isEmpty()); left > 0; left--) {
+            ApplyProgress pulse = new ApplyProgress(surroundings::nanoTime);
+            SnapshotScheduler taker = new SnapshotScheduler(
                     storage.snapshots(),
                     how,
                     courier.tasks(),
@@ -397,7 +445,7 @@ final class NodeAssembly {
                     pulse);
             appliers.add(new Applier(loop.events(), metrics, classLoader, storage.snapshots(), taker, pulse));
         }
-        loop.serve(writer.tasks(), Appliers.of(appliers, groups), courier);
+        loop.serve(writer.tasks(), ApplierPool.of(appliers, groups), courier);
         return new NodeThreads(
                 surroundings.worker(loop, loop.bell(), e -> life.fail(NodeHealth.Part.NODE, e)),
                 surroundings.worker(writer, writer.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
@@ -411,7 +459,7 @@ final class NodeAssembly {
     /**
      * A later edit of the peer list gives addresses; who votes does not change by it, and whoever edits it must know.
      */
-    private void warnAboutPeers(Roster roster) {
+    private void warnAboutPeers(KnownMembers roster) {
         TreeSet<String> named = new TreeSet<>();
         for (MusterConfig.Peer peer : config.peers().list()) {
             String id = peer.id();
@@ -430,11 +478,11 @@ final class NodeAssembly {
         }
     }
 
-    private static List<String> names(Roster roster) {
-        return roster.members().values().stream().map(Profile::id).toList();
+    private static List<String> names(KnownMembers roster) {
+        return roster.members().values().stream().map(MemberInfo::id).toList();
     }
 
-    private static Map<String, LongSupplier> gauges(Transport transport, PeerLiveness liveness) {
+    private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector liveness) {
         Map<String, LongSupplier> gauges = new TreeMap<>();
         gauges.put("muster_members_healthy", liveness::reached);
         if (transport instanceof NioTransport sockets) {

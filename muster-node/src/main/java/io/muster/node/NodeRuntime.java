@@ -6,6 +6,12 @@ import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.duty.Mailbox;
+import io.muster.node.call.Request;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.MembershipCoordinator;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
@@ -26,13 +32,13 @@ final class NodeRuntime implements RunningNode {
     /** Part of the time of a stop that is spent on calls that are still under way. */
     private static final double DRAIN = 0.7;
 
-    private final NodeParts parts;
+    private final NodeComponents parts;
     private final Mailbox<Request> loop;
     private final NodeHealth health;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    NodeRuntime(NodeParts parts, Mailbox<Request> loop) {
+    NodeRuntime(NodeComponents parts, Mailbox<Request> loop) {
         this.parts = parts;
         this.loop = loop;
         this.administration = new Administrator(parts, loop);
@@ -149,14 +155,14 @@ final class NodeRuntime implements RunningNode {
     private void handOver(long deadline) {
         Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
         for (LocalGroup unit : parts.groups().values()) {
-            Steward.Answer answer = refusal -> {
+            MembershipCoordinator.Answer answer = refusal -> {
                 if (refusal != null) {
                     led.remove(unit);
                 }
             };
             if (parts.config().leadership().transferOnStop() && leads(unit)) {
                 led.add(unit);
-                if (!loop.offer(new Request.Run(() -> unit.driver().ask(Motion.leader(0), answer)))) {
+                if (!loop.offer(new Request.Run(() -> unit.driver().ask(AdminRequest.leader(0), answer)))) {
                     led.remove(unit);
                 }
             }

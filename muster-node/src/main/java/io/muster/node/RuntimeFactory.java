@@ -4,6 +4,8 @@ import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.RunningNode;
@@ -14,11 +16,11 @@ import java.util.function.Supplier;
 
 /** Makes nodes, on real files and sockets unless told otherwise. Found by {@link java.util.ServiceLoader}. */
 public final class RuntimeFactory implements NodeFactory {
-    private final Surroundings surroundings;
+    private final NodeEnvironment surroundings;
 
     /** For the service loader. */
     public RuntimeFactory() {
-        this(Surroundings.REAL);
+        this(NodeEnvironment.REAL);
     }
 
     /**
@@ -26,7 +28,7 @@ public final class RuntimeFactory implements NodeFactory {
      *
      * @param surroundings of all nodes that it starts
      */
-    public RuntimeFactory(Surroundings surroundings) {
+    public RuntimeFactory(NodeEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 
@@ -47,6 +49,6 @@ public final class RuntimeFactory implements NodeFactory {
 
     @Override
     public DataDirectory data(Path directory, Storage storage) {
-        return new StoredData(directory, storage, surroundings);
+        return new OfflineDataDirectory(directory, storage, surroundings);
     }
 }

@@ -14,6 +14,12 @@ import io.muster.WriteOptions;
 import io.muster.duty.Bell;
 import io.muster.duty.Duty;
 import io.muster.duty.Worker;
+import io.muster.node.bootstrap.StartupPhase;
+import io.muster.node.client.AsyncReads;
+import io.muster.node.client.Watches;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.storage.GroupIds;
+import io.muster.node.storage.NodeStorage;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.spi.RunningNode;
@@ -34,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node that has been started and must hear of others before it can open its data. It has no log and no role yet,
- * refuses calls and is not ready; as soon as its {@link Beginning} is over it is the node that came of it.
+ * refuses calls and is not ready; as soon as its {@link StartupPhase} is over it is the node that came of it.
  */
 final class StartingNode implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -42,14 +48,14 @@ final class StartingNode implements RunningNode {
 
     private final NodeAssembly assembly;
     private final Transport transport;
-    private final Beginning beginning;
+    private final StartupPhase beginning;
     private final Worker worker;
     private volatile @Nullable RunningNode opened;
     private volatile @Nullable String failure;
     private volatile String missing;
     private volatile boolean closing;
 
-    StartingNode(NodeAssembly assembly, Transport transport, Beginning beginning) {
+    StartingNode(NodeAssembly assembly, Transport transport, StartupPhase beginning) {
         this.assembly = assembly;
         this.transport = transport;
         this.beginning = beginning;
@@ -281,7 +287,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group of a node that has no cluster yet; looks for the real one at each call. */
-    private final class Waiting implements Group, LaterReads {
+    private final class Waiting implements Group, AsyncReads {
         private final String name;
         private final @Nullable ClientSession session;
 
@@ -346,7 +352,7 @@ final class StartingNode implements RunningNode {
         public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
             return opened == null
                     ? CompletableFuture.failedFuture(notReady(null))
-                    : ((LaterReads) real()).readLater(options, query);
+                    : ((AsyncReads) real()).readLater(options, query);
         }
 
         @Override

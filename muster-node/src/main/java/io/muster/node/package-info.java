@@ -1,18 +1,11 @@
 /**
- * The wiring of one node: it turns effects into work. Imports all of the node.
+ * Assembly, life cycle and administration of a node.
  *
- * <p>Who owns what, on which thread:
+ * <p>This package builds a node from its sub-packages. They are layered in this order, and each may use only earlier
+ * ones: {@code env}, {@code peer}, {@code call}, {@code storage}, {@code snapshots}, {@code state}, {@code membership},
+ * {@code write}, {@code loop}, {@code client}, {@code groups}, {@code bootstrap}.
  *
- * <ul>
- *   <li>{@code muster-loop}: {@link io.muster.node.NodeLoop} with the transport and, for each group, a
- *       {@link io.muster.node.GroupDriver} with the replica, its proposals, the calls of this node and its reads.
- *   <li>{@code muster-log}: {@link io.muster.node.LogWriter} with the log.
- *   <li>{@code muster-apply}: {@link io.muster.node.Applier} with the state of the groups.
- *   <li>{@code muster-bg}: {@link io.muster.node.Housekeeper}, which prepares segments.
- * </ul>
- *
- * <p>Callers are virtual threads that wait on a {@link io.muster.node.CallFuture}. Between these there are mailboxes
- * only.
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.node;

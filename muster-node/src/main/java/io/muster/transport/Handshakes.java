@@ -117,7 +117,7 @@ final class Handshakes {
                             + table.config.node().nodeId() + "'; give every node its own");
             return;
         }
-        Doorkeeper.Refusal refusal = table.config.door().admit(theirs, peer.isOther(theirs.incarnation()));
+        HandshakePolicy.Refusal refusal = table.config.door().admit(theirs, peer.isOther(theirs.incarnation()));
         if (refusal != null) {
             link.refuse(refusal.reason(), refusal.text());
             return;

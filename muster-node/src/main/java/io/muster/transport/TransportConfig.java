@@ -11,7 +11,7 @@ package io.muster.transport;
  * @param door who decides about members
  */
 public record TransportConfig(
-        String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds, Doorkeeper door) {
+        String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds, HandshakePolicy door) {
     /** Default of {@code muster.node.port}. */
     public static final int DEFAULT_PORT = 9993;
 
@@ -33,7 +33,7 @@ public record TransportConfig(
      * @param bounds how much they may take
      */
     public TransportConfig(String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds) {
-        this(host, port, node, timing, bounds, Doorkeeper.OPEN);
+        this(host, port, node, timing, bounds, HandshakePolicy.OPEN);
     }
 
     /**

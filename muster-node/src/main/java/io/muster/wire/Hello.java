@@ -34,7 +34,7 @@ public record Hello(
         long heartbeatMillis,
         long electionMillis,
         long schema,
-        Passport passport) {
+        HandshakeInfo passport) {
     /** Lane of Raft messages. */
     public static final int CONTROL = 0;
     /** Lane of calls. */
@@ -69,7 +69,7 @@ public record Hello(
      * @param shown what the node says of its data
      * @return the whole hello
      */
-    public Hello with(Passport shown) {
+    public Hello with(HandshakeInfo shown) {
         return new Hello(
                 versionMin,
                 versionMax,

@@ -57,7 +57,7 @@ public final class HelloCodec {
 
     private static byte[] map(Hello hello) {
         Packer packer = new Packer();
-        boolean shown = !hello.passport().equals(Passport.NONE);
+        boolean shown = !hello.passport().equals(HandshakeInfo.NONE);
         packer.map(shown ? 21 + more(hello.passport()) : 14);
         put(packer, "min", hello.versionMin());
         put(packer, "max", hello.versionMax());
@@ -85,7 +85,7 @@ public final class HelloCodec {
     }
 
     /** How many keys stand there only if they say something. */
-    private static int more(Passport passport) {
+    private static int more(HandshakeInfo passport) {
         return (passport.namedAt() > 0 ? 1 : 0)
                 + (passport.voters() > 0 ? 1 : 0)
                 + (passport.witness() ? 1 : 0)
@@ -95,7 +95,7 @@ public final class HelloCodec {
                 + (passport.commands().isEmpty() ? 0 : 1);
     }
 
-    private static void put(Packer packer, Passport passport) {
+    private static void put(Packer packer, HandshakeInfo passport) {
         put(packer, "data", passport.data());
         put(packer, "starts", passport.starts());
         put(packer, "at", passport.address());
@@ -252,13 +252,13 @@ public final class HelloCodec {
     }
 
     @SuppressWarnings("unchecked") // fields() has put nothing else under these keys
-    private static Passport passport(Map<String, Object> fields) {
-        return new Passport(
+    private static HandshakeInfo passport(Map<String, Object> fields) {
+        return new HandshakeInfo(
                 (long) fields.getOrDefault("data", 0L),
                 (long) fields.getOrDefault("starts", 0L),
                 (String) fields.getOrDefault("at", ""),
                 (int) Math.min(Integer.MAX_VALUE, (long) fields.getOrDefault("leads", 1L)),
-                Passport.Wish.of((long) fields.getOrDefault("wish", 0L)),
+                HandshakeInfo.Wish.of((long) fields.getOrDefault("wish", 0L)),
                 (long) fields.getOrDefault("named", 0L),
                 (long) fields.getOrDefault("knows", 0L) != 0,
                 (List<String>) fields.getOrDefault("members", List.of()),

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and what was answered stays true. Histories are drawn: late and early repetitions of commands and OPENs, clocks that
  * jump both ways, keys that several sessions share, and bounds so small that everything is forgotten now and then.
  */
-@Tag("F30")
 @Tag("O9")
 class ExactlyOnceTest {
     private static final int STEPS = 20_000;
@@ -45,7 +44,6 @@ class ExactlyOnceTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     @Tag("MU70")
-    @Tag("K11")
     void noHistoryAppliesACommandTwiceOrTakesAnAnswerBack(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         ApplyLimits limits = new ApplyLimits(8, 16, 4000, 12_000, 4000);

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("F30")
 class IdempotencyKeysTest {
     private final Journal journal = new Journal();
 
@@ -45,7 +44,6 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("O9")
-    @Tag("K11")
     void aConflictStaysTheAnswerOfItsCommandAfterTheKeyIsForgotten() {
         journal.write(7, 1, 0, key("pay-9"), "pay 5");
         journal.write(8, 1, 0, key("pay-9"), "pay 6");

@@ -46,7 +46,6 @@ class ReplicatedStateTest {
     }
 
     @Test
-    @Tag("B76")
     void whatTheHandlerThrowsHaltsAndIsNeverSkipped() {
         for (Throwable thrown :
                 new Throwable[] {new OutOfMemoryError("planted"), new IllegalStateException("planted")}) {

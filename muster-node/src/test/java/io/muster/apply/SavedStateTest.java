@@ -85,7 +85,6 @@ class SavedStateTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    @Tag("F30")
     @Tag("O9")
     @Tag("MU69")
     void aRestoredStateGivesTheSameAnswersAndDigestsEverAfter(long seed) throws IOException {

@@ -10,14 +10,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("F30")
 @Tag("O9")
 class SessionsTest {
     private final Journal journal = new Journal();
 
     @Test
     @Tag("MU70")
-    @Tag("M-b13")
     void aCommandThatIsInTheLogTwiceIsAppliedOnceAndAnsweredAlike() {
         journal.open(7);
         Applied first = journal.write(7, 1, "add");

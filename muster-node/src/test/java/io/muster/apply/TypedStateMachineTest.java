@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("R8")
 class TypedStateMachineTest {
     record Post(String account, int amount) {}
 

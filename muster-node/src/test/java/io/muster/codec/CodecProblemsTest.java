@@ -20,11 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What cannot have a codec is refused at deployment, all at once, with the path to it and advice. */
-@Tag("M8")
 class CodecProblemsTest {
     private final Codecs codecs = new Codecs(List.of());
 

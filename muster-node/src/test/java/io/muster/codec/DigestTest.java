@@ -24,11 +24,9 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a digest sees and what it does not. */
-@Tag("M8")
 class DigestTest {
 
     @Test

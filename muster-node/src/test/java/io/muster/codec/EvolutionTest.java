@@ -14,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bytes of one version read by another. Both versions stand side by side as two types. */
@@ -48,7 +47,6 @@ class EvolutionTest {
             int[] numbers) {}
 
     @Test
-    @Tag("M13")
     void missingComponentsAreZeroNullOrEmpty() {
         Grown grown = reread(Small.class, new Small(3), Grown.class);
         assertEquals(3, grown.count());
@@ -69,7 +67,6 @@ class EvolutionTest {
     }
 
     @Test
-    @Tag("M13")
     void unknownComponentsAreSkippedWhateverTheyHold() {
         Grown grown = reread(Small.class, new Small(3), Grown.class);
         assertEquals(new Small(3), reread(Grown.class, grown, Small.class));

@@ -18,11 +18,9 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is thrown on one node arrives on another as itself, if its type is in the registry, and as a name if not. */
-@Tag("M8")
 @SuppressWarnings({"serial", "ReturnValueIgnored"
 }) // thrown is what counts; fields of exceptions need no serialization here
 class FailureCodecTest {

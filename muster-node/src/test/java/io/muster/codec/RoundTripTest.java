@@ -75,11 +75,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every row of the table comes back equal, of the promised class, with an equal digest. */
-@Tag("M8")
 class RoundTripTest {
 
     private static <T> void same(Class<T> type, List<T> values) {

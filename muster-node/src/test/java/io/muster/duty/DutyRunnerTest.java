@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DutyRunnerTest {
@@ -89,7 +88,6 @@ class DutyRunnerTest {
     }
 
     @Test
-    @Tag("F17")
     void anErrorEndsItForGoodAndIsTold() throws Exception {
         runner.start();
         Error error = new StackOverflowError("planted");

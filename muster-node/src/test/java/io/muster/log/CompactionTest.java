@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log that loses its beginning. */
@@ -112,7 +111,6 @@ final class CompactionTest {
     }
 
     @Test
-    @Tag("M-b14")
     void aLogGoesOnForEverInBoundedSpace() {
         SegmentedLog log = longLog();
         write(log, compact(2, 6, 2));
@@ -189,7 +187,6 @@ final class CompactionTest {
 
     /** Every operation of removing and using again, and after each any part of what was not forced. */
     @Test
-    @Tag("F3")
     void aCrashAtAnyStepOfRecyclingLosesNothing() {
         SegmentedLog before = longLog();
         before.close();
@@ -243,7 +240,6 @@ final class CompactionTest {
     }
 
     @Test
-    @Tag("F7")
     void aFullDiskLeavesTheLogTheRoomThatItHas() {
         SegmentedLog log = longLog();
         device.failWith((op, name) -> {

@@ -25,11 +25,6 @@ final class CrashHistoryTest {
     private static final int HISTORIES = Integer.getInteger("muster.log.histories", 500);
 
     @Test
-    @Tag("M10")
-    @Tag("F3")
-    @Tag("F5")
-    @Tag("B67")
-    @Tag("B68")
     void noCrashLosesWhatWasAcknowledged() {
         long gone = 0;
         for (int seed = 0; seed < 2 * HISTORIES; seed++) {
@@ -42,8 +37,6 @@ final class CrashHistoryTest {
     }
 
     @Test
-    @Tag("F6")
-    @Tag("B71")
     @Tag("MU62")
     void noFailedForceLosesWhatWasAcknowledged() {
         for (int seed = 0; seed < HISTORIES; seed++) {
@@ -52,7 +45,6 @@ final class CrashHistoryTest {
     }
 
     @Test
-    @Tag("F9")
     @Tag("MU64")
     void noRotLosesWhatWasProven() {
         for (int seed = 0; seed < HISTORIES; seed++) {

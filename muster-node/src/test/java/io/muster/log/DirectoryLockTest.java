@@ -11,7 +11,6 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,7 +51,6 @@ final class DirectoryLockTest {
     }
 
     @Test
-    @Tag("SEC12")
     void isStillHeldAfterASecondNodeOfThisProcessWasRefused() throws IOException, InterruptedException {
         Path data = temp.resolve("data");
         try (DirectoryLock first = DirectoryLock.take(data)) {

@@ -22,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,7 +102,6 @@ final class FileDeviceTest {
     }
 
     @Test
-    @Tag("F7")
     void asksForRoomBeforeItTakesTheRestOfTheDisk() {
         assertTrue(device().capacity("log") >= device().room("log"), "also before that directory is there");
         NoSpaceException full = assertThrows(NoSpaceException.class, () -> device().create("log/a", Long.MAX_VALUE));
@@ -113,7 +111,6 @@ final class FileDeviceTest {
     }
 
     @Test
-    @Tag("F7")
     void knowsAFullDiskByWhatTheSystemSays() {
         Path file = temp.resolve("a");
         List<IOException> full = List.of(
@@ -129,7 +126,6 @@ final class FileDeviceTest {
     }
 
     @Test
-    @Tag("F9")
     void aFailedReadOrWriteNamesTheOffset() {
         LogDevice.File file = device().create("a", 4_096);
         file.close();
@@ -175,7 +171,6 @@ final class FileDeviceTest {
     }
 
     @Test
-    @Tag("I4")
     void onlyTheOwnerMayRead() throws IOException {
         assumeTrue(posix());
         device().create("log/a", 10).close();

@@ -113,7 +113,6 @@ final class FooterTest {
 
     /** Rot is the only way to see from outside that something was not read. */
     @Test
-    @Tag("F9")
     void whatAStartDoesNotReadIsFoundSoonAfterIt() {
         sealedLog();
         String name = segments().get(2);
@@ -136,7 +135,6 @@ final class FooterTest {
     }
 
     @Test
-    @Tag("F9")
     void whatAReadFindsWrongStopsTheNextStart() {
         sealedLog();
         String name = segments().get(2);
@@ -154,7 +152,6 @@ final class FooterTest {
 
     /** A leader may count on this node for them: it must not say that it holds what it has not read. */
     @Test
-    @Tag("F9")
     @Tag("S7")
     void whatIsNotKnownToBeCommittedIsReadAtTheStart() {
         SegmentedLog log = Logs.open(device);
@@ -193,7 +190,6 @@ final class FooterTest {
 
     /** No checksum finds it; only a program that is wrong writes it. */
     @Test
-    @Tag("F9")
     void aFooterThatLiesEndsTheRunThatMayHaveBelievedIt() {
         sealedLog();
         String name = segments().get(3);
@@ -235,7 +231,6 @@ final class FooterTest {
 
     /** While footers are written, trusted and taken away, with and without what was not forced. */
     @Test
-    @Tag("F3")
     void aCrashAtAnyOperationLosesNothing() {
         int trusted = 0;
         boolean crashed = true;

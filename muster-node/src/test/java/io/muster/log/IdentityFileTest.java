@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The file that says who a data directory belongs to. */
@@ -64,7 +63,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F44")
     void aNodeThatHasLeftItsClusterIsNeverFoundThereAgain() {
         UUID next = new UUID(7, 8);
         IdentityFile file = open(device, Logs.OWNER, 1);
@@ -88,7 +86,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F44")
     void aSecondTryToLeaveTheClusterDoesNotTearTheOnlyDurableCopy() {
         for (int seed = 0; seed < 400; seed++) {
             CrashDevice disk = new CrashDevice();
@@ -107,7 +104,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F44")
     void theClusterThatAStartHasFoundIsThereAfterAPowerLoss() {
         IdentityFile killed = open(device, Logs.OWNER, 1);
         LogIdentity.Successor successor = killed.identity().succeededBy(new UUID(7, 8), 99);
@@ -121,7 +117,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F44")
     void everyClusterThatWasGivenUpIsRememberedOnce() {
         IdentityFile file = open(device, Logs.OWNER, 1);
         UUID first = file.identity().clusterId();
@@ -140,7 +135,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F10")
     void oneSlotIsAlwaysEnough() {
         Logs.open(device).close();
         LogIdentity newest = open(device, Logs.OWNER, 2).identity();
@@ -158,7 +152,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F10")
     void aSpoiledNewestSlotNeverMakesARunningLogCleanOrNew() {
         SegmentedLog log = Logs.open(device);
         log.write(java.util.List.of(Logs.vote(1, 1, 5, 3)));
@@ -175,7 +168,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("F10")
     void aLogWithoutIdentityDoesNotStart() {
         Logs.open(device).close();
         for (int length : new int[] {0, 1, 4096, 4150}) {
@@ -191,7 +183,6 @@ final class IdentityFileTest {
     }
 
     @Test
-    @Tag("B70")
     void aCrashWhileItIsMadeLeavesNothingOrAll() {
         for (int seed = 0; seed < 300; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -49,8 +49,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F6")
-    @Tag("B71")
     @Tag("MU62")
     void aFailedForceIsNeverTriedAgain() {
         SegmentedLog log = Logs.open(device);
@@ -77,7 +75,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F6")
     void aFailedWriteIsFinal() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, SEGMENT);
@@ -88,7 +85,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F7")
     void aFullDiskWhilePreparingLosesNothingAndMayBeTriedAgain() {
         SegmentedLog log = Logs.open(device);
         fail(Op.CREATE, "log/");
@@ -105,7 +101,6 @@ final class LogFailureTest {
 
     /** What was done to an earlier file of that name may be forgotten by a power loss, and a rename after it kept. */
     @Test
-    @Tag("F3")
     void theNameOfAnUnfinishedSegmentNeverComesBack() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, "log/0000000000000002-");
@@ -130,7 +125,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F7")
     void aFullDiskWhenTheNextSegmentIsNeededIsWaitedOut() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
@@ -161,7 +155,6 @@ final class LogFailureTest {
 
     /** Else its snapshots would go, and after a crash the log would begin behind one that is not there. */
     @Test
-    @Tag("F7")
     void aGroupIsNotForgottenBeforeThereIsRoomToSaySo() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
@@ -194,7 +187,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F7")
     void aUnitLargerThanASegmentGoesOnWhereAFullDiskHasStoppedIt() {
         SegmentedLog log = Logs.open(device);
         AtomicInteger room = new AtomicInteger();
@@ -240,7 +232,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F9")
     void rotMetWhileReadingIsNamedAndFinal() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 2)));
@@ -288,7 +279,6 @@ final class LogFailureTest {
     }
 
     @Test
-    @Tag("F6")
     void afterAFailureTheStopIsNotClean() {
         SegmentedLog log = Logs.open(device);
         fail(Op.WRITE, SEGMENT);

@@ -72,7 +72,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("F9")
     void rotAnywhereBeforeACleanEndIsDamage() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3)));
@@ -95,7 +94,6 @@ final class RecoveryTest {
 
     @Test
     @Tag("MU5")
-    @Tag("F10")
     void theNewestHardStateWinsAfterAnyStop() {
         SegmentedLog log = Logs.open(device);
         log.write(List.of(append(1, 3), Logs.vote(1, 2, 1, 5)));
@@ -168,7 +166,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("F42")
     void aSegmentOfANewerVersionIsRefused() {
         Logs.open(device).close();
         ByteBuffer bytes = ByteBuffer.wrap(device.bytes(SEGMENT).clone());
@@ -183,7 +180,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("F42")
     void aRecordOfUnknownTypeStopsTheNodeWithFileAndOffset() {
         for (int type : new int[] {0x00, 0x05, 0x43, 0x4A, 0xFF}) {
             LogFailedException failure = assertThrows(
@@ -194,7 +190,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("F42")
     void aBatchWithUnknownFlagsStopsTheNode() {
         assertThrows(LogFailedException.class, () -> Logs.open(withRecord(0x01, 32)));
         assertThrows(LogFailedException.class, () -> Logs.open(withRecord(0x01, 0x4000)));
@@ -209,7 +204,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("B68")
     void anIntactBatchThatContinuesAnotherChainIsNotPartOfThisOne() {
         CrashDevice disk = withRecord(0x01, 0);
         ByteBuffer bytes = ByteBuffer.wrap(disk.bytes(SEGMENT).clone());
@@ -307,7 +301,6 @@ final class RecoveryTest {
     }
 
     @Test
-    @Tag("B70")
     void leftoversOfAnAbortedStartAreRemoved() {
         Logs.open(device).close();
         device.create("log/0000000000000002.tmp", 4096).close();

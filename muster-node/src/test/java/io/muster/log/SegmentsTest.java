@@ -103,7 +103,6 @@ final class SegmentsTest {
     }
 
     @Test
-    @Tag("F3")
     @Tag("MU66")
     void theNameOfASegmentIsDurableBeforeAnythingIsInIt() {
         SegmentedLog log = logOfManySegments();
@@ -249,7 +248,6 @@ final class SegmentsTest {
     }
 
     @Test
-    @Tag("B70")
     void truncationsReachBackOverSegments() {
         SegmentedLog log = logOfManySegments();
         log.write(List.of(
@@ -264,7 +262,6 @@ final class SegmentsTest {
 
     @Test
     @Tag("MU64")
-    @Tag("F9")
     void anyRotInAFinishedSegmentIsDamage() {
         logOfManySegments();
         String name = "log/" + device.list("log").get(2);

@@ -87,8 +87,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("M10")
-    @Tag("F4")
     void aFileCutAtAnyByteOfTheLastBatchesKeepsWhatIsBeforeTheCut() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
@@ -98,9 +96,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("M10")
-    @Tag("F4")
-    @Tag("B70")
     void zerosFromAnyByteOfTheLastBatchesOnKeepWhatIsBeforeThem() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
@@ -124,8 +119,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("M10")
-    @Tag("F4")
     @Tag("MU63")
     void anyFlippedBitOfTheLastBatchIsNoticed() {
         byte[] whole = device.bytes(SEGMENT);
@@ -143,7 +136,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("F4")
     void garbageFromAnyByteOfTheLastBatchOnIsCut() {
         byte[] whole = device.bytes(SEGMENT);
         for (int at = start(4); at < payloadEnd(whole, start(4)); at += 7) {
@@ -156,7 +148,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("F9")
     @Tag("MU64")
     void anyFlippedByteBeforeTheLastBatchIsDamage() {
         byte[] whole = device.bytes(SEGMENT);
@@ -170,7 +161,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("F11")
     void aLostWriteIsDamageWhenALaterOneArrived() {
         byte[] spoiled = device.bytes(SEGMENT).clone();
         Arrays.fill(spoiled, start(2), ends.get(2), (byte) 0);
@@ -178,7 +168,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("F11")
     void aWriteThatWentToAnotherPlaceIsDamage() {
         byte[] spoiled = device.bytes(SEGMENT).clone();
         System.arraycopy(spoiled, start(3), spoiled, start(2), ends.get(3) - start(3));
@@ -255,7 +244,6 @@ final class TornTailTest {
     }
 
     @Test
-    @Tag("F11")
     void aHeaderAtAnotherOffsetIsNoHeader() {
         java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(device.bytes(SEGMENT));
         SegmentHeader ours = java.util.Objects.requireNonNull(SegmentHeader.decode(bytes, SEGMENT));

@@ -14,6 +14,13 @@ import io.muster.NoQuorumException;
 import io.muster.Outcome;
 import io.muster.ReadTimeoutException;
 import io.muster.WriteOptions;
+import io.muster.node.call.NodeSession;
+import io.muster.node.call.NodeSessions;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
+import io.muster.node.write.SessionOpener;
 import io.muster.raft.EntryKind;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +100,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F40")
     void theEndOfTheApplierEndsCallsThatComeAfterTheCommandThatEndedIt() {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
@@ -122,7 +128,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F20")
     void aLostLeadershipHandsTheCallsOnToTheNextLeader() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member old = cluster.leader();
@@ -141,7 +146,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F30")
     void aLostAnswerToTheOpeningOfASessionIsAskedForAgain() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
@@ -153,7 +157,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F30")
     void aLostQuestionForASessionIsAskedAgain() {
         cluster = Cluster.started(directory, 3);
         Cluster.Member leader = cluster.leader();
@@ -166,7 +169,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F36")
     void aReadGivesUpAtItsDeadlineWhileACommandIsBeingApplied() {
         cluster = Cluster.started(directory, 1);
         Cluster.Member node = cluster.leader();
@@ -185,7 +187,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F36")
     void aCallerWhoBlocksWaitsForRoomAndOneWhoDoesNotIsRefusedAtOnce() {
         cluster = Cluster.of(directory, 1).with("muster.limits.queue", "2");
         Cluster.Member node = cluster.start(0);
@@ -208,14 +209,14 @@ class CallsEndTest extends WithCluster {
 
     @Test
     void aRefusalAtTheDoorDoesNotKeepTheReplicasFromForgettingAnswers() {
-        OwnSessions sessions = new OwnSessions(new java.util.SplittableRandom(2));
-        OwnSession session = sessions.current();
-        OwnSessions.Drawn refused = sessions.draw();
+        NodeSessions sessions = new NodeSessions(new java.util.SplittableRandom(2));
+        NodeSession session = sessions.current();
+        NodeSessions.Drawn refused = sessions.draw();
         sessions.refused(session, refused.id(), true);
-        SessionKeeper keeper = new SessionKeeper(0, sessions, Duration.ofMinutes(10), () -> 0, Surroundings.REAL);
-        OwnSessions.Drawn forGood = sessions.draw();
+        SessionOpener keeper = new SessionOpener(0, sessions, Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
+        NodeSessions.Drawn forGood = sessions.draw();
         sessions.refused(session, forGood.id(), false);
-        for (int i = 0; i < OwnSession.KEPT; i++) {
+        for (int i = 0; i < NodeSession.KEPT; i++) {
             sessions.draw();
         }
         keeper.tick(0);
@@ -225,7 +226,6 @@ class CallsEndTest extends WithCluster {
     }
 
     @Test
-    @Tag("F40")
     void bytesThatAreNoCommandAreRefusedAtTheDoorAndInTheLogAndHaltNobody() {
         cluster = Cluster.started(directory, 3);
         cluster.awaitNamed();

@@ -1,7 +1,7 @@
 package io.muster.node;
 
-import static io.muster.node.Cluster.GROUP;
-import static io.muster.node.Cluster.TIMEOUT;
+import static io.muster.node.fixture.Cluster.GROUP;
+import static io.muster.node.fixture.Cluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -14,6 +14,13 @@ import io.muster.duty.Bell;
 import io.muster.duty.Duty;
 import io.muster.duty.Worker;
 import io.muster.log.FileDevice;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.Journal;
+import io.muster.node.fixture.WithCluster;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.peer.NodeMetadataFile;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionToken;
@@ -43,7 +50,7 @@ class LateThreadsTest extends WithCluster {
         return new CompletableFuture<T>().orTimeout(2, TimeUnit.MINUTES);
     }
 
-    private RunningNode start(Surroundings surroundings) {
+    private RunningNode start(NodeEnvironment surroundings) {
         RunningNode node = new NodeAssembly(
                         cluster.config(0), Map.of(GROUP, journal), cluster.kinds, 0, surroundings, Storage.STANDARD)
                 .start();
@@ -51,7 +58,7 @@ class LateThreadsTest extends WithCluster {
         return node;
     }
 
-    private RunningNode startWithKinds(Surroundings surroundings) {
+    private RunningNode startWithKinds(NodeEnvironment surroundings) {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("journal", Journal::new);
         RunningNode node = start(surroundings);
@@ -91,7 +98,7 @@ class LateThreadsTest extends WithCluster {
     void aThreadThatWasLeftBehindLetsGoOfTheDirectoryAtItsEnd() {
         cluster = Cluster.of(directory, 1).with("muster.shutdown.timeout", "1s");
         CompletableFuture<Boolean> free = soon();
-        RunningNode node = start(new Surroundings() {
+        RunningNode node = start(new NodeEnvironment() {
             @Override
             public Runnable lock(Path at) {
                 return () -> free.complete(true);
@@ -110,7 +117,7 @@ class LateThreadsTest extends WithCluster {
     void aPageOfTheLastRunDoesNotLandInTheDiaryOfTheNext() {
         cluster = Cluster.of(directory, 2).with("muster.shutdown.timeout", "2s");
         CompletableFuture<Runnable> page = soon();
-        RunningNode node = start(new Surroundings() {
+        RunningNode node = start(new NodeEnvironment() {
             @Override
             public void run(String name, Runnable task) {
                 if (name.equals("muster-diary")) {
@@ -124,17 +131,17 @@ class LateThreadsTest extends WithCluster {
         Runnable late = page.join();
         cluster.stop(1);
         node.close();
-        start(Surroundings.REAL).close();
-        var before = DiaryFile.peek(new FileDevice(cluster.data(0)));
+        start(NodeEnvironment.REAL).close();
+        var before = NodeMetadataFile.peek(new FileDevice(cluster.data(0)));
         late.run();
-        assertEquals(before, DiaryFile.peek(new FileDevice(cluster.data(0))));
+        assertEquals(before, NodeMetadataFile.peek(new FileDevice(cluster.data(0))));
     }
 
     @Test
     void aStopWaitsForThePageThatIsNotWrittenYet() {
         cluster = Cluster.of(directory, 2);
         CompletableFuture<Runnable> page = soon();
-        RunningNode node = start(new Surroundings() {
+        RunningNode node = start(new NodeEnvironment() {
             @Override
             public void run(String name, Runnable task) {
                 if (!name.equals("muster-diary") || !page.complete(task)) {
@@ -150,17 +157,17 @@ class LateThreadsTest extends WithCluster {
                 REAL.park(blocker, nanos);
             }
         });
-        var alone = DiaryFile.peek(new FileDevice(cluster.data(0)));
+        var alone = NodeMetadataFile.peek(new FileDevice(cluster.data(0)));
         cluster.start(1);
         page.join();
         node.close();
-        assertNotEquals(alone, DiaryFile.peek(new FileDevice(cluster.data(0))), "it remembers whom it has met");
+        assertNotEquals(alone, NodeMetadataFile.peek(new FileDevice(cluster.data(0))), "it remembers whom it has met");
     }
 
     @Test
     void whoeverHasHeardOfALeaderMayCallThoughTheStartHasNotReturned() {
         cluster = Cluster.of(directory, 2).bare();
-        RunningNode node = start(new Surroundings() {
+        RunningNode node = start(new NodeEnvironment() {
             @Override
             public Worker worker(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
                 Worker worker = REAL.worker(duty, bell, onFailure);
@@ -175,7 +182,7 @@ class LateThreadsTest extends WithCluster {
 
     @Test
     void aRequestThatForgetsADeletedGroupLeavesWhatAnotherHasSeenInItsNamesake() {
-        RunningNode node = startWithKinds(Surroundings.REAL);
+        RunningNode node = startWithKinds(NodeEnvironment.REAL);
         ClientSession session = ClientSession.begin();
         write(node.administration().createGroup("g", "journal", TIMEOUT).in(session));
         node.administration().deleteGroup("g", TIMEOUT);
@@ -187,7 +194,7 @@ class LateThreadsTest extends WithCluster {
 
     @Test
     void aRequestWithAMadeUpPositionLeavesWhatAnotherHasSeenSince() {
-        Group group = startWithKinds(Surroundings.REAL).group(GROUP);
+        Group group = startWithKinds(NodeEnvironment.REAL).group(GROUP);
         ClientSession session = ClientSession.begin();
         write(group.in(session));
         SessionToken real = session.token(GROUP).orElseThrow();

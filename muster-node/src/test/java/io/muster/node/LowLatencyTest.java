@@ -3,13 +3,13 @@ package io.muster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import org.junit.jupiter.api.Tag;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
 import org.junit.jupiter.api.Test;
 
 /** That such timing keeps one leader for as long as the machine keeps up is shown in virtual time, in the core. */
 class LowLatencyTest extends WithCluster {
     @Test
-    @Tag("R4")
     void aClusterWithShortTimeoutsElectsReplacesItsLeaderAndLosesNothing() {
         cluster = Cluster.of(directory, 3)
                 .with("muster.heartbeat-interval", "50ms")

@@ -21,6 +21,9 @@ import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.SessionExpiredException;
 import io.muster.WriteOptions;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import java.io.IOException;
@@ -38,7 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OneNodeTest extends WithCluster {
@@ -48,8 +50,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M7")
-    @Tag("M-b8")
     void aNodeWithoutPeersLeadsAndFindsEverythingAgainAfterARestart() {
         Cluster.Member node = cluster.start(0);
         assertEquals("n1", node.node().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT));
@@ -69,7 +69,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("R2")
     void readsAppendNothing() {
         Cluster.Member node = cluster.start(0);
         node.write("x");
@@ -94,8 +93,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M4")
-    @Tag("F30")
     void theSameCommandIdIsAppliedOnce() {
         Cluster.Member node = cluster.start(0);
         CommandId id = node.node().group(Cluster.GROUP).newCommand();
@@ -139,8 +136,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("K8")
-    @Tag("K9")
     void pipelinedCallsAreAppliedInTheOrderOfTheCalls() throws Exception {
         Cluster.Member node = cluster.start(0);
         List<String> expected = new ArrayList<>();
@@ -190,8 +185,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("R17")
-    @Tag("M-b16")
     void closingIsIdempotentAndRefusesWhatComesLater() throws Exception {
         Cluster.Member node = cluster.start(0);
         node.write("x");
@@ -206,7 +199,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M10")
     void aLockedDirectoryStopsTheStartAndNamesTheKey() {
         cluster.start(0);
         Cluster second = Cluster.of(directory, 1);
@@ -215,7 +207,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M10")
     void aDirectoryThatCannotBeMadeStopsTheStartAndIsNamed() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Cluster wrong = Cluster.of(file, 1);
@@ -226,7 +217,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M10")
     void aDirectoryOfAnotherNodeStopsTheStart() {
         cluster.start(0);
         cluster.stop(0);
@@ -237,7 +227,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("M-b16")
     void aTakenPortStopsTheStartAndLetsGoOfTheDirectory() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Cluster blocked = Cluster.of(directory, 1).with("muster.node.port", Integer.toString(taken.getLocalPort()));
@@ -249,7 +238,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("I4")
     void whoeverSaysNothingIsSentAwayAfterTheConfiguredTime() throws Exception {
         cluster.with("muster.limits.handshake-timeout", "100ms").start(0);
         int port = cluster.config(0).node().port();
@@ -261,7 +249,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("K5")
     void leadershipIsToldAsAnEventThatCarriesTheTerm() {
         List<ClusterEvent> seen = new CopyOnWriteArrayList<>();
         Cluster.Member node = cluster.start(0);
@@ -283,8 +270,6 @@ class OneNodeTest extends WithCluster {
     }
 
     @Test
-    @Tag("F40")
-    @Tag("B76")
     void anErrorOfTheStateHaltsTheNodeAndNothingIsSkipped() {
         Cluster.Member node = cluster.start(0);
         node.write("before");

@@ -14,6 +14,9 @@ import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ThreeNodesTest extends WithCluster {
@@ -39,11 +41,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M1")
-    @Tag("M3")
-    @Tag("M4")
-    @Tag("R3")
-    @Tag("B31")
     void aWriteThroughAnyNodeIsReadOnAllOthers() {
         cluster.leader();
         for (int i = 0; i < 3; i++) {
@@ -56,7 +53,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M4")
     void aCallThatMustNotBeForwardedNamesTheLeader() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -69,8 +65,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M1")
-    @Tag("M18")
     void aStoppedLeaderIsReplacedAndNothingIsLost() {
         Cluster.Member leader = cluster.leader();
         for (int i = 1; i <= 20; i++) {
@@ -83,11 +77,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M1")
-    @Tag("M4")
-    @Tag("M-b13")
-    @Tag("F17")
-    @Tag("B48")
     void writersGoOnWhenLeadersDieAndEveryCallCountsOnce() throws InterruptedException {
         cluster.leader();
         AtomicBoolean done = new AtomicBoolean();
@@ -132,8 +121,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("F30")
-    @Tag("M-b13")
     void lostAnswersLeadToRetriesThatAreNotAppliedAgain() {
         Cluster.Member leader = cluster.leader();
         Cluster.Member follower = cluster.others(leader).get(0);
@@ -153,11 +140,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M3")
-    @Tag("K11")
-    @Tag("M-b1")
-    @Tag("M-b7")
-    @Tag("F20")
     void withoutAMajorityWritesAndReadsFailAndWhatWasDefiniteNeverShows() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
@@ -196,10 +178,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M16")
-    @Tag("F20")
-    @Tag("M-b11")
-    @Tag("M-b4")
     void aLeaderThatIsCutOffAnswersNothingAndItsSuffixGoes() {
         Cluster.Member old = cluster.leader();
         old.write("common");
@@ -223,9 +201,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("R16")
-    @Tag("M-b8")
-    @Tag("F2")
     void everythingIsThereAfterAllHaveStopped() {
         Cluster.Member leader = cluster.leader();
         for (int i = 1; i <= 30; i++) {
@@ -244,8 +219,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M14")
-    @Tag("M15")
     void theStatusKnowsTheMembersOnEveryNode() {
         Cluster.Member leader = cluster.leader();
         leader.write("x");
@@ -277,7 +250,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("F36")
     void aBlockedStateCausesNoElection() throws Exception {
         Cluster.Member leader = cluster.leader();
         leader.write("first");
@@ -293,8 +265,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M-b6")
-    @Tag("R14")
     void sixtyFourWritersShareForcesAndEndInTheSameState() throws InterruptedException {
         Cluster.Member leader = cluster.leader();
         leader.write("warm");
@@ -323,7 +293,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("K9")
     void pipelinedCallsKeepTheirOrderAcrossALeaderChange() throws Exception {
         Cluster.Member leader = cluster.leader();
         Cluster.Member caller = cluster.others(leader).get(0);
@@ -346,7 +315,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("M-b12")
     void aSilentFollowerStopsNobody() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");
@@ -365,7 +333,6 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
-    @Tag("R2")
     void readsOnFollowersAppendNothing() {
         cluster.awaitNamed();
         Cluster.Member leader = cluster.leader();

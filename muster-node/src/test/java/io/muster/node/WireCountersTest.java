@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.WriteOptions;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.Journal;
+import io.muster.node.storage.InitialVoters;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.wire.ClusterId;
@@ -27,15 +32,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every connection that a running node turns away is counted where an operator looks, and the node goes on. */
 @Timeout(120)
-@Tag("SEC17")
-@Tag("K66")
 class WireCountersTest {
     @TempDir
     Path directory;
@@ -48,7 +50,7 @@ class WireCountersTest {
         cluster = Cluster.of(directory, 3);
         for (int i = 0; i < 3; i++) {
             Map<String, CommandHandler> groups = Map.of(Cluster.GROUP, new Journal());
-            nodes.add(new NodeAssembly(cluster.config(i), groups, 0, Surroundings.REAL).start());
+            nodes.add(new NodeAssembly(cluster.config(i), groups, 0, NodeEnvironment.REAL).start());
         }
         write("before");
     }
@@ -103,7 +105,7 @@ class WireCountersTest {
 
     private ByteBuffer hello(int version, String cluster, String node) {
         String name = this.cluster.config(0).node().clusterName();
-        ClusterId ours = VoterList.of(List.of("n1", "n2", "n3")).clusterId(name);
+        ClusterId ours = InitialVoters.of(List.of("n1", "n2", "n3")).clusterId(name);
         Hello hello = Greeting.of(node)
                 .versions(version, version)
                 .cluster(cluster.isEmpty() ? ours : new ClusterId(1, 2))
@@ -114,10 +116,6 @@ class WireCountersTest {
     }
 
     @Test
-    @Tag("F25")
-    @Tag("F50")
-    @Tag("F51")
-    @Tag("F52")
     void everyWayOfBeingTurnedAwayHasItsCounter() throws Exception {
         long term = nodes.get(0).status(Cluster.GROUP).term();
         assertRefused("bad_magic", ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));

@@ -17,11 +17,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The machine stops at every operation, on a disk that keeps any part of what was not forced. */
-@Tag("F34")
 class SnapshotCrashTest {
     private static final int BYTES = 20 * CHUNK + 30;
 
@@ -48,7 +46,6 @@ class SnapshotCrashTest {
     }
 
     @Test
-    @Tag("B63")
     void theOldSnapshotStaysUntilTheNewOneIsDurable() {
         int crashes = 0;
         for (int round = 0; round < 20; round++) {
@@ -95,7 +92,6 @@ class SnapshotCrashTest {
 
     /** The log is cut on the word of the process that has seen the snapshot. */
     @Test
-    @Tag("B64")
     void whatTheNextProcessSeesIsThereAfterAPowerLoss() {
         boolean ended = false;
         for (int operation = 0; !ended; operation++) {
@@ -118,7 +114,6 @@ class SnapshotCrashTest {
     }
 
     @Test
-    @Tag("F6")
     void aDownloadDoesNotBuildOnWhatOnlyThePageCacheHolds() {
         // so many members that the header has sectors of its own
         Membership many = Membership.ofVoters(LongStream.rangeClosed(1, 60).toArray());

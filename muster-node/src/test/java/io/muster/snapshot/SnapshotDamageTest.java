@@ -13,11 +13,9 @@ import io.muster.raft.SnapshotMark;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens to the bytes of a snapshot: what is read is what was written, or nothing. */
-@Tag("F9")
 class SnapshotDamageTest {
     private static final int BYTES = 2 * CHUNK + 50;
 
@@ -72,7 +70,6 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @Tag("F11")
     void aChunkInTheWrongPlaceIsNoticed() {
         int first = 64 + mark(10).members().size();
         int second = first + 4 + CHUNK;
@@ -95,7 +92,6 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @Tag("F11")
     void aSnapshotUnderAnotherNameIsNoticed() {
         SnapshotStore store = Snapshots.open(disk);
         Snapshots.take(store, 2, 10, BYTES);

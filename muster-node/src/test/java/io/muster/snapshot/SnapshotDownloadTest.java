@@ -16,10 +16,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("F34")
 class SnapshotDownloadTest {
     private static final long SECOND = 1_000_000_000L;
     /** Ten bytes a piece, three on their way, one piece in a millisecond. */
@@ -131,7 +129,6 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    @Tag("R10")
     void itGoesOnWhereAnEarlierTryHasEnded() {
         download = new SnapshotDownload(PACE, 37, content, now);
         assertEquals(List.of(new Ask(37, 10), new Ask(47, 10), new Ask(57, 10)), asks());
@@ -161,7 +158,6 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    @Tag("SEC13")
     void whatWasNotAskedForIsIgnored() {
         asks();
         answer(new Ask(0, 10));

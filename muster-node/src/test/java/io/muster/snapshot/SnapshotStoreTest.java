@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,7 +124,6 @@ class SnapshotStoreTest {
     }
 
     @Test
-    @Tag("F7")
     void aRefusalOfTheDiskAtAnyPointLeavesTheOldSnapshotAndNoSpaceTaken() {
         int refused = 0;
         for (int operation = 0; operation < 100; operation++) {
@@ -154,7 +152,6 @@ class SnapshotStoreTest {
     }
 
     @Test
-    @Tag("F7")
     void aSnapshotForWhichThereIsNoRoomIsNotBegun() {
         disk.room(1000);
         SnapshotContent large = new SnapshotContent(1001, 5);
@@ -164,7 +161,6 @@ class SnapshotStoreTest {
     }
 
     @Test
-    @Tag("F9")
     void aDamagedNewestIsReportedAndAnOlderOneOfferedBesideIt() {
         take(store, 1, 10, 500);
         assertTrue(store.read(1, mark(10).last()).isPresent(), "read when the process ends");
@@ -190,7 +186,6 @@ class SnapshotStoreTest {
     }
 
     @Test
-    @Tag("F25")
     void aSnapshotOfAnotherClusterOrANewerVersionStopsTheNode() {
         take(store, 1, 10, 500);
         LogFailedException foreign =

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -65,7 +64,6 @@ class DialTest {
     }
 
     @Test
-    @Tag("M6")
     void namesAreResolvedAgainAtEveryConnect() throws UnknownHostException {
         AtomicReference<String> where = new AtomicReference<>("127.0.0.3");
         AtomicInteger asked = new AtomicInteger();
@@ -86,7 +84,6 @@ class DialTest {
     }
 
     @Test
-    @Tag("M6")
     void unknownNameIsTriedAgain() {
         AtomicInteger asked = new AtomicInteger();
         Resolver resolver = host -> {
@@ -146,7 +143,6 @@ class DialTest {
     }
 
     @Test
-    @Tag("F26")
     void changedAddressIsUsedFromTheNextConnectOn() {
         Member n2 = wired.start("n2");
         Member n1 = wired.start("n1");
@@ -159,7 +155,6 @@ class DialTest {
     }
 
     @Test
-    @Tag("F26")
     void addressOfAnotherNodeIsTriedAgainUntilTheMistakeIsMended() {
         Member n2 = wired.start("n2");
         Member n3 = wired.start("n3");
@@ -184,8 +179,6 @@ class DialTest {
     }
 
     @Test
-    @Tag("M6")
-    @Tag("M5")
     void unnamedAddressesTellWhoAnswers() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");

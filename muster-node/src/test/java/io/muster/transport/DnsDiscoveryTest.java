@@ -12,12 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** DNS, probes and lanes together: from one name to connected members, none of them told who the others are. */
-@Tag("M5")
 @Timeout(60)
 class DnsDiscoveryTest {
     private final Wired wired = new Wired();

@@ -19,10 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("F52")
 class FrameReaderTest {
     private static final FrameLimits LIMITS = FrameLimits.DEFAULT;
 

@@ -15,14 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who is let in, what the others are told, and that the member is none the worse for it. */
 @Timeout(60)
-@Tag("F25")
-@Tag("K66")
 class HandshakeTest {
     private final Wired wired = new Wired();
     private Member n1 = wired.start(config(0), Resolver.SYSTEM);
@@ -73,14 +70,12 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("K64")
     void otherClusterNameIsRefused() {
         Hello other = greeting("n2").clusterName("other").hello();
         assertRefused(other, DisconnectReason.WRONG_CLUSTER, "'test'", "'other'", "muster.cluster.name");
     }
 
     @Test
-    @Tag("K64")
     void otherClusterIdIsRefused() {
         Hello other = greeting("n2").cluster(new ClusterId(3, 4)).hello();
         assertRefused(other, DisconnectReason.WRONG_CLUSTER, Wired.CLUSTER.toString(), new ClusterId(3, 4).toString());
@@ -99,7 +94,6 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("M-b16")
     void unknownMemberIsRefused() {
         assertRefused(greeting("n5").hello(), DisconnectReason.UNKNOWN_MEMBER, "'n5'");
     }
@@ -116,7 +110,6 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("K3")
     void otherSchemaIsRefusedAndBothAreShown() {
         wired.stop(n1);
         n1 = wired.start(config(0xABCD), Resolver.SYSTEM);
@@ -128,14 +121,12 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("F26")
     void otherNodeThanExpectedIsRefused() {
         Hello other = greeting("n2").expects("n7").hello();
         assertRefused(other, DisconnectReason.WRONG_NODE, "'n7'", "'n1'");
     }
 
     @Test
-    @Tag("F26")
     void diallerFindsAnotherNodeAtAnAddress() {
         Member n2 = wired.start("n2");
         // Where n2 expects n1, n3 listens.
@@ -145,7 +136,6 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("F26")
     void addressThatLeadsToTheNodeItselfIsNotCalledADuplicate() {
         Member n2 = wired.start("n2");
         n2.transport.peers(List.of(PeerAddress.of("n1", "127.0.0.1", n2.transport.port())));
@@ -191,7 +181,6 @@ class HandshakeTest {
     }
 
     @Test
-    @Tag("K13")
     void differingTimingDoesNotSplitTheCluster() {
         TransportConfig usual = Wired.config(Wired.node("n2"));
         LinkTiming slower = LinkTiming.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(2));

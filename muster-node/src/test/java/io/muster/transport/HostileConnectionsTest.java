@@ -24,13 +24,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Port scans, floods and broken peers: closed with a reason and a counter, while a good connection goes on. */
 @Timeout(120)
-@Tag("SEC17")
 class HostileConnectionsTest {
     private static final long N2 = NodeKey.of("n2");
 
@@ -71,19 +69,16 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F50")
     void httpIsClosedAtItsFirstByte() {
         assertClosed(Stranger.connect(n1).say("GET / HTTP/1.1\r\n\r\n"), DisconnectReason.BAD_MAGIC, false);
     }
 
     @Test
-    @Tag("F50")
     void otherPreambleVersionIsClosed() {
         assertClosed(Stranger.connect(n1).say("MUSTER\0\2"), DisconnectReason.BAD_MAGIC, false);
     }
 
     @Test
-    @Tag("F50")
     void randomBytesAfterTheMagicAreClosed() {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++) {
@@ -99,7 +94,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F51")
     void silentConnectionIsClosedAtTheDeadline() {
         Stranger silent = Stranger.connect(n1);
         wired.until(() -> n1.stats().open() == 3, "accepted");
@@ -108,7 +102,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F51")
     void byteByByteDoesNotMoveTheDeadline() {
         Stranger slow = Stranger.connect(n1);
         byte[] magic = ByteBuffer.allocate(8).putLong(WireVersion.MAGIC).array();
@@ -121,7 +114,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F51")
     void connectionsBeforeTheHandshakeAreCapped() {
         List<Stranger> crowd = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -136,7 +128,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F51")
     void silentConnectionsDoNotKeepAMemberOut() {
         List<Stranger> silent = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -153,7 +144,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F51")
     void largeFrameThatNeverEndsIsGivenUp() {
         Stranger n2 = joined(Hello.CONTROL);
         byte[] content = new byte[900_000];
@@ -180,7 +170,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F52")
     void tooLargeACommandIsRefusedByItsHeaderAlone() {
         Stranger n2 = joined(Hello.BULK);
         Call call = new Call.Propose(1, 1, 1, 1, Payload.wrap(new byte[100_000]));
@@ -203,7 +192,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F52")
     void oversizedHandshakeIsClosed() {
         Stranger large =
                 Stranger.connect(n1).magic().say(ByteBuffer.allocate(12).putInt(0, 5000));
@@ -211,7 +199,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F52")
     void negativeLengthIsClosed() {
         Stranger negative =
                 Stranger.connect(n1).magic().say(ByteBuffer.allocate(12).putInt(0, -1));
@@ -226,8 +213,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F52")
-    @Tag("M12")
     void oversizedFrameIsClosed() {
         Stranger n2 = joined(Hello.CONTROL).say(ByteBuffer.allocate(12).putInt(0, 1 << 20));
         assertClosed(n2, DisconnectReason.TOO_LARGE, true);
@@ -235,7 +220,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F39")
     void absurdTermIsClosed() {
         Stranger n2 = joined(Hello.CONTROL);
         n2.say(new Message.Vote(1, N2, n1.key(), Long.MAX_VALUE, false, 1, EntryId.ZERO));
@@ -279,7 +263,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("F50")
     void halfAFrameAndThenTheEndIsNoMessage() {
         Stranger n2 = joined(Hello.CONTROL);
         ByteBuffer frame = ByteBuffer.allocate(100);

@@ -25,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,7 +50,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M12")
     void carriesEveryMessageAndCall() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
@@ -67,7 +65,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M-b6")
     void keepsTheOrderOfALaneAndSharesItsWrites() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
@@ -131,7 +128,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M14")
     void idleConnectionsStayAliveByPings() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
@@ -146,7 +142,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M14")
     void silentPeerIsIdle() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
@@ -194,8 +189,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M-b12")
-    @Tag("F24")
     void slowPeerDoesNotHinderOthers() {
         Member n1 = wired.start("n1", b -> new LinkBounds(64 << 20, 8 << 20, 1 << 20, 100, 100, 100));
         Member n3 = wired.start("n3");
@@ -257,7 +250,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("I7")
     void aPeerThatRestartsFiftyTimesIsFoundEachTimeAndLeavesNothingOpen() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");
@@ -283,7 +275,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("F25")
     void newerConnectionReplacesAnOlderOneAndItsMessages() {
         Member n1 = wired.start("n1");
         n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
@@ -346,7 +337,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M-b16")
     void portInUseIsSaidAtOnceAndNamesTheKey() {
         Member n1 = wired.start("n1");
         int port = n1.transport.port();
@@ -360,7 +350,6 @@ class NioTransportTest {
     }
 
     @Test
-    @Tag("M-b16")
     void portIsFreeAfterClose() {
         Member n1 = wired.start("n1");
         Member n2 = wired.start("n2");

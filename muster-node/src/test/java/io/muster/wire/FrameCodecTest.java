@@ -17,13 +17,10 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessagePack;
 import org.msgpack.value.Value;
 
-@Tag("M12")
-@Tag("R18")
 class FrameCodecTest {
     @Test
     void everyMessageComesBackEqual() {
@@ -135,7 +132,6 @@ class FrameCodecTest {
     }
 
     @Test
-    @Tag("F52")
     void lengthIsCheckedBeforeAnythingElse() {
         for (int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, (64 << 20) - 3}) {
             ByteBuffer prefix = ByteBuffer.allocate(4).putInt(0, length);
@@ -148,7 +144,6 @@ class FrameCodecTest {
     }
 
     @Test
-    @Tag("F39")
     void absurdTermIsRefused() {
         for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 32) + 1, -1}) {
             byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1));
@@ -199,7 +194,6 @@ class FrameCodecTest {
     }
 
     @Test
-    @Tag("SEC13")
     void aPieceOutsideOfItsSnapshotIsRefused() {
         byte[] good = Samples.frame("snapshot-piece");
         long total = ByteBuffer.wrap(good).getLong(33);
@@ -217,7 +211,6 @@ class FrameCodecTest {
     }
 
     @Test
-    @Tag("SEC13")
     void aPieceHasAMebibyteAtMost() {
         Payload largest = Payload.wrap(new byte[Call.SnapshotPiece.BYTES_MAX]);
         byte[] frame = Samples.encode(new Call.SnapshotPiece(1, 7, true, 1 << 30, 5, 9, largest));
@@ -231,7 +224,6 @@ class FrameCodecTest {
     }
 
     @Test
-    @Tag("SEC13")
     void aQuestionForTooMuchOrNothingIsRefused() {
         for (int bytes : new int[] {0, -1, Call.SnapshotPiece.BYTES_MAX + 1}) {
             byte[] frame = Samples.frame("snapshot-ask");

@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The bytes of every frame, as they were when the format was fixed. A change of this file is a change of the
  * protocol: it needs a new wire version. After such a decision, {@code -Dmuster.golden=write} writes the file anew.
  */
-@Tag("M12")
 class GoldenFramesTest {
     private static final String FILE = "frames/golden-frames.txt";
 

@@ -73,6 +73,6 @@ public final class Greeting {
                 300,
                 3000,
                 schema,
-                Passport.NONE);
+                HandshakeInfo.NONE);
     }
 }

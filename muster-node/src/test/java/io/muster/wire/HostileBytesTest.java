@@ -14,15 +14,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 
 /** What strangers may send: anything. The only answer is a {@link FrameException}, and nothing large is allocated. */
-@Tag("F50")
-@Tag("F52")
-@Tag("R18")
 class HostileBytesTest {
     @Test
     void randomBytesAreRefused() {
@@ -82,7 +78,6 @@ class HostileBytesTest {
     }
 
     @Test
-    @Tag("M13")
     void helloWithUnknownKeysIsRead() throws IOException {
         byte[] known = HelloCodec.encode(Samples.HELLO, FrameKind.HELLO).array();
         try (MessageBufferPacker packer = MessagePack.newDefaultBufferPacker()) {
@@ -108,12 +103,12 @@ class HostileBytesTest {
     void whateverANodeHasToSayFits() {
         String name = "n".repeat(Hello.NAME_MAX);
         Greeting greeting = Greeting.of(name).clusterName(name).expects(name).incarnation(Long.MIN_VALUE);
-        Passport passport = new Passport(
+        HandshakeInfo passport = new HandshakeInfo(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
                 name,
                 Integer.MAX_VALUE,
-                Passport.Wish.VOTER_ANEW,
+                HandshakeInfo.Wish.VOTER_ANEW,
                 Long.MAX_VALUE,
                 true,
                 List.of(),
@@ -122,7 +117,7 @@ class HostileBytesTest {
                 Long.MIN_VALUE,
                 Collections.nCopies(64, "12345678"),
                 Collections.nCopies(31, Long.MIN_VALUE),
-                IntStream.range(0, Passport.COMMANDS_MAX).boxed().collect(Collectors.toSet()));
+                IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()));
         Hello hello = greeting.hello().with(passport);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }

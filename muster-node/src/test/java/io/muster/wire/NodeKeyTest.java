@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeKeyTest {
     @Test
-    @Tag("M-b15")
     void keyFollowsFromTheIdAlone() {
         // Computed with sha256sum; the digest of n3 begins with 87, whose top bit goes.
         assertEquals(0x676B8BB84CE7267DL, NodeKey.of("n1"));

@@ -37,7 +37,7 @@ public final class Samples {
             300,
             3000,
             -1,
-            Passport.NONE);
+            HandshakeInfo.NONE);
 
     private Samples() {}
 
@@ -116,8 +116,8 @@ public final class Samples {
     private static Map<String, byte[]> hellos() {
         Map<String, byte[]> all = new LinkedHashMap<>();
         List<String> two = List.of("h2:9993", "h3:1");
-        Passport.Wish vote = Passport.Wish.VOTER;
-        Passport.Wish none = Passport.Wish.NOTHING;
+        HandshakeInfo.Wish vote = HandshakeInfo.Wish.VOTER;
+        HandshakeInfo.Wish none = HandshakeInfo.Wish.NOTHING;
         List<String> no = List.of();
         List<Long> first = List.of();
         Set<Integer> any = Set.of();
@@ -125,17 +125,18 @@ public final class Samples {
                 "hello-passport",
                 hello(
                         FrameKind.HELLO,
-                        new Passport(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any)));
+                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any)));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
-                        new Passport(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any)));
+                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any)));
         all.put(
                 "hello-voter",
                 hello(
                         FrameKind.HELLO_OK,
-                        new Passport(9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any)));
+                        new HandshakeInfo(
+                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any)));
         all.putAll(hellosOfLaterVersions());
         return all;
     }
@@ -150,14 +151,14 @@ public final class Samples {
     }
 
     private static byte[] hello(long yourData, List<String> labels, List<Long> lives, Set<Integer> commands) {
-        Passport.Wish none = Passport.Wish.NOTHING;
+        HandshakeInfo.Wish none = HandshakeInfo.Wish.NOTHING;
         return hello(
                 FrameKind.HELLO,
-                new Passport(
+                new HandshakeInfo(
                         9, 4, "h1:9993", 1, none, 0, false, List.of(), 0, false, yourData, labels, lives, commands));
     }
 
-    private static byte[] hello(FrameKind kind, Passport passport) {
+    private static byte[] hello(FrameKind kind, HandshakeInfo passport) {
         return HelloCodec.encode(HELLO.with(passport), kind).array();
     }
 

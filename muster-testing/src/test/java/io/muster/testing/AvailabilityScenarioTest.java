@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** For how long nobody can write while something happens to the leader, in simulated time. */
@@ -79,7 +78,6 @@ class AvailabilityScenarioTest {
     }
 
     @Test
-    @Tag("F7")
     void aFullDiskOfTheLeaderStopsWritesForLessThanTwoElectionTimeouts() {
         SimNode leader = cluster.leader();
         Gaps gaps = new Gaps(cluster.otherThan(leader));

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bugs of other systems that need whole nodes, which a script does not have. */
@@ -58,7 +57,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B6")
     void b6ANodeThatHasLostWhatItAcknowledgedElectsNobodyWhoLacksIt() {
         write(leader);
         follower.crash(SimDisk.Loss.NONE);
@@ -79,7 +77,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B7")
     void b7CallersOfAnOldLeaderSeeNothingStale() {
         write(leader);
         cluster.isolate(leader);
@@ -99,7 +96,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B17")
     void b17ASuccessorIsElectedThoughAllStillHearTheLeader() {
         write(leader);
         long term = cluster.term();
@@ -112,7 +108,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B31")
     void b31AFollowerReadsOnlyWhenItHasApplied() {
         follower.slowness().apply(2_000_000);
         long value = write(leader);
@@ -121,7 +116,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B48")
     void b48AForwardedWriteIsAppendedOnce() {
         write(follower); // opens its session
         cluster.run(3_000);
@@ -132,8 +126,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B67")
-    @Tag("B68")
     void b67AndB68AnyPartOfAnUnforcedBatchMayBeLost() {
         for (int round = 0; round < 10; round++) {
             losePowerAt(Failpoint.FORCE_BATCH);
@@ -142,8 +134,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B64")
-    @Tag("B69")
     void b64AndB69NothingIsAppliedTwiceOrSkippedWhereverACompactionEnds() {
         List.of(
                         Failpoint.FORCE_SNAPSHOT,
@@ -154,7 +144,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B65")
     void b65ANodeWithAGapBeforeItsLogDoesNotStartAndSaysWhy() {
         for (int i = 0; i < 50; i++) {
             write(leader);
@@ -177,7 +166,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B70")
     void b70NothingOldComesBackWhereverTheMakingOrReuseOfASegmentEnds() {
         List.of(
                         Failpoint.WRITE_HEADER,
@@ -189,7 +177,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B76")
     void b76ACommandThatFailsOnOneReplicaIsNotSkippedThere() {
         long before = write(leader);
         cluster.converge();
@@ -218,7 +205,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B77")
     void b77ASerialisedObjectIsRefusedUnreadEvenFromAMember() throws IOException {
         ByteArrayOutputStream gadget = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(gadget)) {
@@ -265,7 +251,6 @@ class BugsOfOthersScenarioTest {
     }
 
     @Test
-    @Tag("B78")
     void b78ALeaderStepsDownWhileItsLogThreadHangs() {
         write(leader);
         leader.stallDisk(Long.MAX_VALUE / 2);

@@ -12,7 +12,6 @@ import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What holds already of nodes that come back with less than they had, although nobody recognises them yet. */
@@ -34,7 +33,6 @@ class DataLossScenarioTest {
     }
 
     @Test
-    @Tag("F12")
     void aWipedNodeIsTakenInAgainAndNothingIsLost() {
         SimCluster cluster = SimCluster.start(73, THREE);
         Caller caller = cluster.caller();
@@ -49,7 +47,6 @@ class DataLossScenarioTest {
 
     /** Seed 6022039: the leader named it by its lost data again, and so round and round. */
     @Test
-    @Tag("F12")
     void aConnectionOfItsFormerLifeDoesNotUndoThatANodeWasTakenInAgain() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
@@ -71,7 +68,6 @@ class DataLossScenarioTest {
 
     /** Seed 6313014: the same by a later leader, who had never met its new life. */
     @Test
-    @Tag("F12")
     void aLaterLeaderDoesNotNameANodeByTheDataOfItsFormerLife() {
         SimCluster cluster = SimCluster.start(73, THREE);
         SimNode leader = cluster.leader();
@@ -94,7 +90,6 @@ class DataLossScenarioTest {
     }
 
     @Test
-    @Tag("F13")
     void aNodeThatIsRolledBackIsTakenInAgainAndNothingIsLost() {
         SimCluster cluster = SimCluster.start(74, THREE);
         Caller caller = cluster.caller();
@@ -120,8 +115,6 @@ class DataLossScenarioTest {
 
     /** B72: what two of three have acknowledged is not forgotten when one of these is gone and the other is wiped. */
     @Test
-    @Tag("F12")
-    @Tag("B72")
     void aWipedNodeElectsNobodyWhoLacksWhatItHadAcknowledged() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();

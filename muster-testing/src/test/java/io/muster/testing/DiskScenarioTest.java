@@ -78,8 +78,6 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.ForceFailure.class)
-    @Tag("F6")
-    @Tag("B71")
     void aFollowerAcknowledgesNothingAfterAFailedForce(DiskFaults.ForceFailure kind) {
         SimCluster cluster = SimCluster.start(60, THREE);
         Caller caller = cluster.caller();
@@ -115,8 +113,6 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.ForceFailure.class)
-    @Tag("F6")
-    @Tag("B71")
     void aLeaderGivesUpAfterAFailedForceAndItsWriteIsNotLost(DiskFaults.ForceFailure kind) {
         SimCluster cluster = SimCluster.start(61, THREE);
         Caller caller = cluster.caller();
@@ -136,8 +132,6 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @EnumSource(DiskFaults.WriteFailure.class)
-    @Tag("F6")
-    @Tag("F7")
     void aWriteThatBreaksOffEndsTheNodeAndTheNextStartFindsAllBeforeIt(DiskFaults.WriteFailure why) {
         SimCluster cluster = SimCluster.start(62, THREE);
         Caller caller = cluster.caller();
@@ -156,7 +150,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F7")
     void aNodeOnAFullDiskRefusesToStartAndStartsOnceThereIsRoom() {
         SimCluster cluster = SimCluster.start(63, THREE);
         Caller caller = cluster.caller();
@@ -179,7 +172,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F9")
     void aNodeWithAFlippedBitInWhatWasAcknowledgedNeverStartsAgainAndTheOthersGoOn() {
         SimCluster cluster = SimCluster.start(64, THREE);
         Caller caller = cluster.caller();
@@ -199,7 +191,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F9")
     void aLeaderThatCannotReadBackWhatAFollowerLacksHaltsAndFeedsItNothing() {
         ReplicationLimits smallCache =
                 new ReplicationLimits(4 << 10, 4, 64 << 10, 16 << 10, 16 << 10, 16 << 10, 8 << 10, 100);
@@ -226,7 +217,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F11")
     void aNodeWhoseWriteWentAstrayIsFoundOutOnceItHasWrittenMore() {
         SimCluster cluster = SimCluster.start(66, THREE);
         Caller caller = cluster.caller();
@@ -251,7 +241,6 @@ class DiskScenarioTest {
 
     /** What is known not to hold yet, and that the checks notice it: damage to the last batch passes for a torn one. */
     @Test
-    @Tag("F11")
     void theChecksNoticeANodeThatComesBackWithLessThanItHadAcknowledged() {
         SimCluster cluster = SimCluster.start(67, THREE);
         Caller caller = cluster.caller();
@@ -276,7 +265,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F9")
     void aReadThatFailsOnceCostsAStartAndNothingElse() {
         SimCluster cluster = SimCluster.start(68, THREE);
         Caller caller = cluster.caller();
@@ -297,8 +285,6 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"log", "node.id"})
-    @Tag("F9")
-    @Tag("F10")
     void aNodeWithABadSectorNeverStartsAgain(String where) {
         SimCluster cluster = SimCluster.start(69, THREE);
         Caller caller = cluster.caller();
@@ -317,7 +303,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F10")
     void oneCopyOfTheIdentityIsEnoughAndWithoutAnyNobodyVotes() {
         SimCluster cluster = SimCluster.start(70, THREE);
         Caller caller = cluster.caller();
@@ -342,8 +327,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F8")
-    @Tag("B73")
     void aLeaderWhoseDiskHangsForEverIsReplacedAndLetsTheOthersAlone() {
         SimCluster cluster = SimCluster.start(71, THREE);
         Caller caller = cluster.caller();
@@ -363,7 +346,6 @@ class DiskScenarioTest {
     }
 
     @Test
-    @Tag("F8")
     @Tag("RD3")
     void aNodeWhoseStateMachineIsSlowIsBehindAndShowsNothingOld() {
         SimCluster cluster = SimCluster.start(72, THREE);
@@ -394,8 +376,6 @@ class DiskScenarioTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    @Tag("F3")
-    @Tag("F10")
     void anIdentityWhoseNameWasNotForcedIsDurableBeforeThereIsALog(int passes) {
         SimCluster cluster = SimCluster.start(76, THREE);
         SimNode node = cluster.node(3);
@@ -418,8 +398,6 @@ class DiskScenarioTest {
 
     /** F9 and F11 in small: each damage by itself, from one and the same state. */
     @Test
-    @Tag("F9")
-    @Tag("F11")
     void anyDamageToWhatIsProvenIsRefusedOrHarmless() {
         SimCluster cluster = SimCluster.start(75, THREE);
         Caller caller = cluster.caller();

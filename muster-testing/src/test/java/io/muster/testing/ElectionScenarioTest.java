@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who may lead, and how soon somebody does. */
@@ -27,8 +26,6 @@ class ElectionScenarioTest {
     private static final SimOptions PRODUCT = THREE.withTiming(new ElectionTiming(30, 300, 150));
 
     @Test
-    @Tag("R7")
-    @Tag("B11")
     void aLongerLogOfAnOlderTermDoesNotWin() {
         SimCluster cluster = SimCluster.start(31, THREE);
         SimNode n1 = cluster.node(1);
@@ -64,7 +61,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("B26")
     void aNewLeaderAnswersReadsThoughNobodyWrites() {
         SimCluster cluster = SimCluster.start(32, THREE);
         Caller caller = cluster.caller();
@@ -79,7 +75,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("B14")
     void aRefusedPreVoteTeachesTheHigherTerm() {
         SimCluster cluster = SimCluster.start(33, THREE);
         SimNode n1 = cluster.node(1);
@@ -112,7 +107,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("B8")
     void aVoteThatArrivesTwiceCountsOnce() {
         SimCluster cluster = SimCluster.start(34, THREE.withNodes(5));
         SimNode n1 = cluster.node(1);
@@ -127,7 +121,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("M1")
     void aColdClusterHasALeaderWithinThreeSeconds() {
         for (long seed = 100; seed < 200; seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
@@ -137,7 +130,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("M1")
     void aKilledLeaderIsReplacedAtOnceSinceItsConnectionsBreak() {
         List<Long> millis = new ArrayList<>();
         for (long seed = 200; seed < 300; seed++) {
@@ -155,7 +147,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("M1")
     void aLeaderThatStopsSilentlyIsReplacedWithinThreeTimeouts() {
         for (long seed = 300; seed < 350; seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
@@ -166,8 +157,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("F22")
-    @Tag("B13")
     void aHalfBrokenSwitchCostsFewElections() {
         SimCluster cluster = SimCluster.start(35, THREE.withNodes(5));
         cluster.leader();
@@ -182,7 +171,6 @@ class ElectionScenarioTest {
     }
 
     @Test
-    @Tag("F22")
     void everyGraphWithACentreOfAMajorityServesWrites() {
         SortedMap<String, List<Integer>> shapes = shapesOfFive();
         assertEquals(34, shapes.size(), "graphs of five nodes that are not the same");

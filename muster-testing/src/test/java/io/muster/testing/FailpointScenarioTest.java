@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Nodes that stop where few seeds come by: while a snapshot is on its way to a node that needs it, and while a leader
  * hands over. The others go on without whoever has stopped, and what it was doing comes to its end.
  */
-@Tag("F1")
 class FailpointScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES.withSnapshots(5);
 
@@ -41,7 +40,6 @@ class FailpointScenarioTest {
         "FORCE_INSTALL, RECEIVER",
         "RENAME_INSTALL, RECEIVER"
     })
-    @Tag("F34")
     void aSnapshotArrivesAlthoughANodeStopsOnItsWay(Failpoint place, Part part) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
             SimCluster cluster = SimCluster.start(81, THREE);

@@ -10,12 +10,9 @@ import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Figure 8 of the Raft paper: an entry of an old term lies on a majority, and still may be replaced. */
-@Tag("R7")
-@Tag("B47")
 class FigureEightTest {
     // one entry a message, so that entries can be held back one by one
     private static final ReplicationLimits SINGLE =

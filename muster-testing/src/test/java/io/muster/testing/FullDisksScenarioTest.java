@@ -14,13 +14,11 @@ import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All disks are full, so the leadership goes round. */
-@Tag("F7")
 class FullDisksScenarioTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})

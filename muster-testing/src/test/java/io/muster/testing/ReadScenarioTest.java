@@ -42,7 +42,6 @@ class ReadScenarioTest {
     }
 
     @Test
-    @Tag("R2")
     void aThousandReadsThatWaitOnAFollowerShareOneRound() {
         SimCluster cluster = SimCluster.start(31, THREE);
         Caller caller = cluster.caller();
@@ -81,8 +80,6 @@ class ReadScenarioTest {
     /** Both sides of a partition serve callers; the old leader may answer only as long as nobody else can lead. */
     @ParameterizedTest
     @ValueSource(longs = {33, 34, 35, 36, 37, 38})
-    @Tag("B30")
-    @Tag("F14")
     void aClockThatStepsBackLengthensNoLease(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         Caller caller = cluster.caller();
@@ -125,7 +122,6 @@ class ReadScenarioTest {
 
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43, 44})
-    @Tag("F15")
     void aLeaderThatSleptDoesNotTrustItsLease(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         Caller caller = cluster.caller();

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +26,6 @@ class ScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 
     @Test
-    @Tag("M-b4")
-    @Tag("M-b7")
     void theSuffixOfAMinorityIsReplacedAndItsWriteShowsNowhere() {
         SimCluster cluster = SimCluster.start(11, THREE);
         Caller caller = cluster.caller();
@@ -54,9 +51,6 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @Tag("M-b2")
-    @Tag("M-b3")
-    @Tag("B3")
     void aVoteThatWasToldSurvivesAPowerLoss(long seed) {
         SimCluster cluster = SimCluster.start(seed, THREE);
         SimNode voter = cluster.node(2);
@@ -87,8 +81,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("R5")
-    @Tag("M-b11")
     void aFollowerThatWasAloneForAMinuteDisturbsNobody() {
         SimCluster cluster = SimCluster.start(12, THREE);
         Caller caller = cluster.caller();
@@ -110,9 +102,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("M-b11")
-    @Tag("F20")
-    @Tag("B12")
     void aLeaderThatReachesNobodyStepsDownWithinATimeoutAndAnswersNothing() {
         SimCluster cluster = SimCluster.start(13, THREE);
         Caller caller = cluster.caller();
@@ -132,7 +121,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("F21")
     void everyLinkMayBeDeadInOneDirection() {
         for (int from = 1; from <= 3; from++) {
             for (int to = 1; to <= 3; to++) {
@@ -167,7 +155,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("M-b5")
     void aLostAppendIsNoticedAndSentAgain() {
         SimCluster cluster = SimCluster.start(14, THREE);
         Caller caller = cluster.caller();
@@ -193,7 +180,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("B44")
     void aLostAcknowledgementIsAskedForAgainWithAFullWindow() {
         ReplicationLimits single = new ReplicationLimits(1 << 20, 1, 8 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10, 100);
         SimOptions narrow = THREE.withLimits(single);
@@ -213,9 +199,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("M-b8")
-    @Tag("R16")
-    @Tag("F2")
     void nothingAcknowledgedIsLostWhenAllLosePower() {
         SimCluster cluster = SimCluster.start(16, THREE);
         Caller caller = cluster.caller();
@@ -242,8 +225,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("M-b18")
-    @Tag("R1")
     void splitVotesResolveWithinFiveTerms() {
         int slow = 0;
         for (long seed = 0; seed < 1_000; seed++) {
@@ -256,7 +237,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("M-b18")
     void theTermDoesNotGrowWhileTheMajorityIsGone() {
         SimCluster cluster = SimCluster.start(17, THREE);
         SimNode leader = cluster.leader();
@@ -272,8 +252,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("F8")
-    @Tag("B73")
     void aLeaderWhoseDiskHangsIsReplacedAndComesBack() {
         SimCluster cluster = SimCluster.start(18, THREE);
         Caller caller = cluster.caller();
@@ -289,8 +267,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("F30")
-    @Tag("M-b6")
     void everyFrameMayArriveTwiceAndEveryWriteCountsOnce() {
         SimCluster cluster = SimCluster.start(19, THREE);
         Caller caller = cluster.caller();
@@ -314,7 +290,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("R15")
     void aFarAndDivergentFollowerIsFoundWithFewQuestions() {
         SimCluster cluster = SimCluster.start(21, THREE);
         Caller caller = cluster.caller();
@@ -346,8 +321,6 @@ class ScenarioTest {
     }
 
     @Test
-    @Tag("B25")
-    @Tag("F15")
     void aLeaderThatSleptAnswersNoStaleRead() {
         SimCluster cluster = SimCluster.start(22, THREE);
         Caller caller = cluster.caller();
@@ -372,8 +345,6 @@ class ScenarioTest {
 
     /** Ten times as many calls as may wait, again and again: whoever does not fit hears it at once, and nobody else. */
     @Test
-    @Tag("I21")
-    @Tag("F36")
     void aCrowdOfCallersCostsNeitherTheLeaderNorAnythingThatWasAcknowledged() {
         SimCluster cluster = SimCluster.start(36, THREE);
         SimNode leader = cluster.leader();

@@ -11,17 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The swarm in each build. {@code -Dmuster.sim.seed=N} repeats one seed, with {@code -Dmuster.sim.faults=3,17} and its
  * like a part of it; {@code -Dmuster.sim.from/count} run others.
  */
-@Tag("R1")
-@Tag("R16")
-@Tag("K11")
-@Tag("B7")
 class SeedsTest {
     private static final long COUNT = 2_000;
 

@@ -89,7 +89,6 @@ class WholeNodeTest {
 
     @Test
     @Tag("O9")
-    @Tag("F30")
     void aCallThatIsRepeatedUnderItsIdIsNotTakenForANewOneWhenItsSessionIsGone() {
         SimCluster cluster = SimCluster.start(46, THREE.withSessionMillis(500));
         Caller caller = cluster.caller();
@@ -167,7 +166,6 @@ class WholeNodeTest {
 
     /** A load balancer that asks in that moment would have nobody left. */
     @Test
-    @Tag("M18")
     void nobodyIsUnreadyWhileTheLeadershipIsHandedOver() {
         SimCluster cluster = SimCluster.start(46, THREE);
         SimNode leader = cluster.leader();

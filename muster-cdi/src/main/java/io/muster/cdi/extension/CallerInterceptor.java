@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.routing.CallerContext;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
@@ -22,7 +23,7 @@ class CallerInterceptor {
     @AroundInvoke
     @Nullable
     Object note(InvocationContext call) throws Exception {
-        Caller.note(call, extension.sessions().current());
+        CallerContext.note(call, extension.sessions().current());
         return call.proceed();
     }
 }

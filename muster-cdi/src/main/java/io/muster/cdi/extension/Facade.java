@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.model.ReplicatedBean;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;

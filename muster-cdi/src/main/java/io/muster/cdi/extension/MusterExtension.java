@@ -9,6 +9,14 @@ import io.muster.cdi.Leadership;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.replica.DeterministicSources;
+import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.routing.CallerSessions;
+import io.muster.cdi.extension.routing.RequestSession;
+import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.read.ClientSession;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -83,7 +91,7 @@ public class MusterExtension implements Extension {
     /** Subclasses of replicated classes inherit annotated members, so they come here, too. */
     <T> void lookAround(
             @Observes @WithAnnotations({Replicated.class, Write.class, Read.class}) ProcessAnnotatedType<T> event) {
-        if (Bystanders.is(event.getAnnotatedType())) {
+        if (SubclassFilter.is(event.getAnnotatedType())) {
             bystanders.add(event.getAnnotatedType());
         }
     }
@@ -166,12 +174,12 @@ public class MusterExtension implements Extension {
             check.check(bean);
             check.checkDecorators(bean);
             try {
-                PlainInstances.validate(bean, container, deployment.byClass(), problems);
+                ReplicaInstances.validate(bean, container, deployment.byClass(), problems);
             } catch (RuntimeException e) {
                 event.addDeploymentProblem(e);
             }
         }
-        BroughtStorage.check(container, problems);
+        StorageLookup.check(container, problems);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDeploymentProblem);
     }

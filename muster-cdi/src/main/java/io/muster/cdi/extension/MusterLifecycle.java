@@ -4,6 +4,13 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
+import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.replica.BeanStateMachine;
+import io.muster.cdi.extension.replica.CommandTable;
+import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.routing.CallRouter;
+import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
@@ -24,7 +31,7 @@ final class MusterLifecycle {
 
     private final Deployment deployment;
     private final CallerSessions sessions;
-    private volatile @Nullable PlainInstances instances;
+    private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable Running running;
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
@@ -46,7 +53,7 @@ final class MusterLifecycle {
         if (running != null || phase != ClusterStatus.Phase.STARTING) {
             return;
         }
-        PlainInstances plain = new PlainInstances(deployment.beans(), container, deployment.byClass());
+        ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, deployment.byClass());
         instances = plain;
         plain.inject();
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
@@ -56,7 +63,7 @@ final class MusterLifecycle {
             machines.put(group, machine);
             handlers.put(group, machine);
         });
-        MusterNode node = MusterNode.start(deployment.config(), handlers, 0, BroughtStorage.find(container));
+        MusterNode node = MusterNode.start(deployment.config(), handlers, 0, StorageLookup.find(container));
         running = new Running(
                 node,
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));
@@ -92,7 +99,7 @@ final class MusterLifecycle {
             known.node().close();
             running = null;
         }
-        PlainInstances plain = instances;
+        ReplicaInstances plain = instances;
         if (plain != null) {
             instances = null;
             plain.destroy();
@@ -121,7 +128,7 @@ final class MusterLifecycle {
 
     /** The plain instance of a bean, from the time that all of them are made. */
     <T> T plain(ReplicatedBean<T> bean) {
-        PlainInstances plain = instances;
+        ReplicaInstances plain = instances;
         if (plain == null) {
             throw notReady();
         }

@@ -1,6 +1,8 @@
 package io.muster.cdi.extension;
 
 import io.muster.NotReadyException;
+import io.muster.cdi.extension.routing.CallRouter;
+import io.muster.cdi.extension.routing.WriteInvocation;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
@@ -30,7 +32,7 @@ class RouterInterceptor {
         try {
             router = extension.running().router();
         } catch (NotReadyException e) {
-            throw Attempt.notReached(call, e);
+            throw WriteInvocation.notReached(call, e);
         }
         return router.route(call);
     }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.model.ReplicatedBean;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;

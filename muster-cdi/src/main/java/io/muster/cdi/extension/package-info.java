@@ -1,5 +1,10 @@
 /**
- * The portable extension: finds replicated beans, validates them and routes their calls.
+ * The portable CDI extension: it registers beans and interceptors and ties the node to the container's life cycle.
+ *
+ * <p>The sub-packages are layered in this order, and each may use only earlier ones: {@code model}, {@code validation},
+ * {@code replica}, {@code routing}.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.cdi.extension;

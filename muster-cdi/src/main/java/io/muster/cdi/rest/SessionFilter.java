@@ -1,7 +1,7 @@
 package io.muster.cdi.rest;
 
 import io.muster.MusterConfig;
-import io.muster.cdi.extension.RequestSession;
+import io.muster.cdi.extension.routing.RequestSession;
 import io.muster.read.ClientSession;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -11,11 +11,9 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page about beans lists every problem that the deployment can report, and no other. */
-@Tag("M19")
 class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
     /** How sources report: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
@@ -27,8 +25,8 @@ class ProblemPageTest {
         Set<String> reported = new TreeSet<>();
         Set<String> warned = new TreeSet<>();
         Path sources = Book.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi/extension");
-        try (Stream<Path> files = Files.list(sources)) {
-            for (Path file : files.toList()) {
+        try (Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String code = Files.readString(file);
                 REPORT.matcher(code).results().forEach(found -> {
                     Set<String> numbers = numbers(found);

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
+import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.DeploymentReader;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -19,13 +22,11 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every number has a bean that trips it, in the right place, and one that does not. */
-@Tag("M8")
 class ProblemCatalogueTest {
     private static Container container;
     private static BeanManager manager;
@@ -195,7 +196,6 @@ class ProblemCatalogueTest {
     }
 
     @Test
-    @Tag("M17")
     void keysOfBeansAndMethodsThatDoNotExistAreNamed() {
         List<String> found = problems(
                 Map.of(
@@ -227,7 +227,6 @@ class ProblemCatalogueTest {
     }
 
     @Test
-    @Tag("M17")
     void environmentVariablesSpellKeysOfNodesAndBeans() {
         Config config = new SmallRyeConfigBuilder()
                 .withSources(new EnvConfigSource(
@@ -249,7 +248,6 @@ class ProblemCatalogueTest {
     }
 
     @Test
-    @Tag("M17")
     void expressionWithoutAValueIsAProblemOfItsKey() {
         List<String> found = problems(Map.of("muster.node.id", "${NO_SUCH_THING}"), ClassMistakes.Sound.class);
         assertEquals(1, found.size(), () -> String.join("\n", found));
@@ -274,7 +272,7 @@ class ProblemCatalogueTest {
             AnnotatedType<?> annotated = manager.createAnnotatedType(type);
             if (type.isAnnotationPresent(Replicated.class)) {
                 replicated.add(annotated);
-            } else if (Bystanders.is(annotated)) {
+            } else if (SubclassFilter.is(annotated)) {
                 bystanders.add(annotated);
             }
         }

@@ -3,10 +3,8 @@ package io.muster.cdi.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("M20")
 class MetricNameTest {
 
     @Test

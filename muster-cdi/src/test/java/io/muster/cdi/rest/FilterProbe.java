@@ -3,7 +3,7 @@ package io.muster.cdi.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterConfig;
-import io.muster.cdi.extension.RequestSession;
+import io.muster.cdi.extension.routing.RequestSession;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.core.MultivaluedHashMap;

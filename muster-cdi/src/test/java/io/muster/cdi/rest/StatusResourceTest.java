@@ -6,13 +6,11 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StatusResourceTest {
 
     @Test
-    @Tag("M15")
     void statusHasTheFieldsOfTheContract() {
         ClusterStatus status = new ClusterStatus(
                 "n1",

@@ -8,7 +8,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.node.LaterReads;
+import io.muster.node.client.AsyncReads;
 import io.muster.read.ReadOptions;
 import io.muster.testing.checker.ClientOracle;
 import io.muster.testing.linear.Recorder;
@@ -265,7 +265,7 @@ public final class Caller {
             read.recorded.failed();
             return read;
         }
-        node.call(running -> ((LaterReads) running.group(MusterNode.DEFAULT_GROUP))
+        node.call(running -> ((AsyncReads) running.group(MusterNode.DEFAULT_GROUP))
                 .readLater(ReadOptions.of(level, TIMEOUT), () -> new Seen(state.value(key), state.position()))
                 .whenComplete((seen, thrown) -> {
                     if (seen == null) {

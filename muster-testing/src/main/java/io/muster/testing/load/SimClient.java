@@ -7,7 +7,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.node.LaterReads;
+import io.muster.node.client.AsyncReads;
 import io.muster.read.ClientSession;
 import io.muster.testing.checker.CallsAnswered;
 import io.muster.testing.checker.ClientOracle;
@@ -225,7 +225,7 @@ final class SimClient {
             return;
         }
         node.call(running -> {
-            LaterReads at = (LaterReads) running.group(groupName()).in(session);
+            AsyncReads at = (AsyncReads) running.group(groupName()).in(session);
             return at.readLater(call.level.within(timeout), () -> new Seen(state.value(call.key), state.position()))
                     .whenComplete(
                             (seen, failure) -> node.guarded(() -> answeredRead(node, call, attempt, seen, failure)));

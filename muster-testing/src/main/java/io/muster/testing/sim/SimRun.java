@@ -9,8 +9,8 @@ import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;
 import io.muster.node.RuntimeFactory;
-import io.muster.node.StepObserver;
-import io.muster.node.Surroundings;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.StepObserver;
 import io.muster.raft.Effect;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a node, from its start to its end, and everything outside of it that the production node touches. */
-final class SimRun implements Surroundings, StepObserver {
+final class SimRun implements NodeEnvironment, StepObserver {
     private static final int ANSWER_TURNS = 2;
 
     private final SimNode node;

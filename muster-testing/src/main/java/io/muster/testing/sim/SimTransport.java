@@ -3,7 +3,7 @@ package io.muster.testing.sim;
 import io.muster.raft.Message;
 import io.muster.raft.Role;
 import io.muster.transport.DisconnectReason;
-import io.muster.transport.Doorkeeper;
+import io.muster.transport.HandshakePolicy;
 import io.muster.transport.LocalNode;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
@@ -66,7 +66,7 @@ final class SimTransport implements Transport {
             return false;
         }
         Hello theirs = other.hello(Hello.CONTROL, node.key(), null);
-        Doorkeeper.Refusal refusal = config.door().admit(theirs, false);
+        HandshakePolicy.Refusal refusal = config.door().admit(theirs, false);
         if (refusal != null) {
             node.count("handshakes refused: " + refusal.reason());
             other.config.door().dismissed(refusal.reason(), refusal.text(), node.key());

@@ -24,7 +24,6 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Test;
  * each is printed. Where that was the last time is looked at first, to save time; {@code -Dmuster.mutant.remember=true}
  * writes down the places of this time.
  */
-@Tag("K11")
 class MutationGateTest {
     private static final int AT_LEAST = 40;
     private static final int HUNTERS = 2;

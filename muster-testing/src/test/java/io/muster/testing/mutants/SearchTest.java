@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.explore.Search;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes that no seed finds without the invariants of a single node are found by trying everything. */
-@Tag("K11")
 class SearchTest {
     @ParameterizedTest
     @CsvSource({"MU13, S8", "MU14, S9"})

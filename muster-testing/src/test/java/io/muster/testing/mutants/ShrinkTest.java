@@ -12,12 +12,10 @@ import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a failing seed leaves behind, with planted bugs. {@code -Dmuster.mutant.report=true} prints the reports. */
-@Tag("K11")
 class ShrinkTest {
     private static final String WHOLE = "repeat with: ";
     private static final Pattern NUMBERS = Pattern.compile("minimised to (\\d+) of (\\d+) faults, .*");

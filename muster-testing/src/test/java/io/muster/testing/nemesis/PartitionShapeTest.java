@@ -9,14 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which directed links each shape cuts. */
-@Tag("F21")
-@Tag("F22")
 class PartitionShapeTest {
     private final SplittableRandom random = new SplittableRandom(7);
 

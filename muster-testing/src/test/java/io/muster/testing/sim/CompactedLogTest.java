@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -50,7 +49,6 @@ class CompactedLogTest {
     @ParameterizedTest
     @EnumSource(
             names = {"WRITE_BATCH", "FORCE_BATCH", "RECYCLE_SEGMENT", "CLEAR_SEGMENT", "FORCE_SEGMENT", "DELETE_FILE"})
-    @Tag("F3")
     void aCrashWhileOldSegmentsAreUsedAgainTakesNothingAlong(Failpoint place) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
             SegmentedLog log = open();

@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault of a simulated disk does what it says, and counts that it did. */
@@ -59,7 +58,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F3")
     void aPowerLossTakesWhatWasNotForcedAndTheEndOfAProcessDoesNot() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
@@ -72,7 +70,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F3")
     void aPowerLossKeepsLosesOrTearsEachWriteByItself() {
         TreeSet<String> seen = new TreeSet<>();
         for (int round = 0; round < 100; round++) {
@@ -88,7 +85,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F6")
     void aFailedForceMayDropItsPages() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
@@ -101,8 +97,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F6")
-    @Tag("B71")
     void aFailedForceMayKeepItsPagesAsCleanSoThatTheNextOneLies() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
@@ -114,7 +108,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F6")
     void aFailedForceMayHaveWrittenAll() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
@@ -124,7 +117,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F6")
     void aDiskThatHasFailedAForceIsNotBelievedAgainByThatProcess() {
         assertTrue(disk.lock());
         LogDevice.File file = durable(SEGMENT);
@@ -139,7 +131,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F6")
     void aFailedForceOfADirectoryLeavesItsNamesWaiting() {
         disk.create(SEGMENT, SIZE).force();
         disk.faults().failNextDirectoryForce();
@@ -151,7 +142,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F7")
     void aShortWriteLeavesAPrefixAndSaysWhy() {
         LogDevice.File file = durable(SEGMENT);
         for (DiskFaults.WriteFailure why : DiskFaults.WriteFailure.values()) {
@@ -172,7 +162,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F7")
     void aFullDiskTakesNoNewFilesOrOnlyTheirBeginning() {
         LogDevice.File file = durable(SEGMENT);
         disk.full(true);
@@ -207,7 +196,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F3")
     void aPowerLossCutsAGrowingFileBehindWhatWasForced() {
         TreeSet<Long> sizes = new TreeSet<>();
         TreeSet<Integer> found = new TreeSet<>();
@@ -232,7 +220,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F7")
     void onAFullDiskNoFileGrows() {
         LogDevice.File file = disk.create("snap/a.tmp", 0);
         file.write(0, bytes(600, 1));
@@ -246,7 +233,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F9")
     void aReadFailsOnceOrAsLongAsTheSectorIsBad() {
         LogDevice.File file = durable(SEGMENT);
         disk.faults().failNextRead();
@@ -266,7 +252,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F9")
     void aBitFlipsOnThePlatterAndInTheCacheButNotUnderAWriteThatWaits() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 0));
@@ -282,7 +267,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F11")
     void aMisdirectedWriteLandsElsewhereAndItsPlaceKeepsWhatItHeld() {
         LogDevice.File file = durable(SEGMENT);
         LogDevice.File other = durable(OTHER);
@@ -299,7 +283,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F11")
     void aWriteOfThePastMayTurnOutToBeMisplaced() {
         LogDevice.File file = durable(SEGMENT);
         durable(OTHER);
@@ -311,7 +294,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F9")
     void onlyWritesThatALaterForceProvesAreDrawnForDamage() {
         LogDevice.File file = durable(SEGMENT);
         SplittableRandom random = new SplittableRandom(3);
@@ -347,7 +329,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F12")
     void aWipedDirectoryIsEmptyForGood() {
         durable(SEGMENT);
         assertTrue(disk.lock());
@@ -361,7 +342,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F13")
     void aDirectoryGoesBackToAnEarlierState() {
         LogDevice.File file = durable(SEGMENT);
         file.write(0, bytes(512, 1));
@@ -381,7 +361,6 @@ class SimDiskTest {
     }
 
     @Test
-    @Tag("F1")
     void theMachineStopsInsideAChosenOperation() {
         LogDevice.File file = durable(SEGMENT);
         disk.crashAfter(1);

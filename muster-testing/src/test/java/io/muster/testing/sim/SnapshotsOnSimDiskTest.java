@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The production files of snapshots on the simulated disk, whose machine stops at every place that it knows. */
-@Tag("F34")
 class SnapshotsOnSimDiskTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final int CHUNK = 600;
@@ -161,7 +160,6 @@ class SnapshotsOnSimDiskTest {
     }
 
     @Test
-    @Tag("F9")
     void aFlippedBitOfASnapshotAtRestIsNoticed() {
         take(OLD);
         String file = disk.damage().files().getFirst();

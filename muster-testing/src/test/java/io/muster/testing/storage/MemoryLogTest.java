@@ -4,9 +4,7 @@ import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
 import io.muster.log.MemoryLog;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 
-@Tag("M9")
 final class MemoryLogTest extends LogStoreContract {
     @Override
     protected LogStore open(Path directory, LogOwner owner) {

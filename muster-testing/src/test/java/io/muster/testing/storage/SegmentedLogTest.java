@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 
-@Tag("M9")
 final class SegmentedLogTest extends LogStoreContract {
     private static final LogOptions SMALL = new LogOptions(128 << 10, 512, true);
 

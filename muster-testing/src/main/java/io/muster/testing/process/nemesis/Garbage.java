@@ -6,10 +6,10 @@ import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 import io.muster.wire.ClusterId;
 import io.muster.wire.FrameKind;
+import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import io.muster.wire.HelloCodec;
 import io.muster.wire.NodeKey;
-import io.muster.wire.Passport;
 import io.muster.wire.WireVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +119,7 @@ public record Garbage(int silent) implements Nemesis {
                 300,
                 3_000,
                 0,
-                Passport.NONE);
+                HandshakeInfo.NONE);
         ByteBuffer frame = HelloCodec.encode(hello, FrameKind.HELLO);
         byte[] bytes = new byte[frame.remaining()];
         frame.get(bytes);

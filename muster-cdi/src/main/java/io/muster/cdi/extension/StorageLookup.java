@@ -1,0 +1,39 @@
+package io.muster.cdi.extension;
+
+import io.muster.cdi.extension.model.Problems;
+import io.muster.spi.Storage;
+import jakarta.enterprise.inject.AmbiguousResolutionException;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanManager;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The bean of type {@link Storage} that an application may have, under the rules by which any other bean is chosen. */
+final class StorageLookup {
+    private StorageLookup() {}
+
+    /** Whether it is clear which one is meant. */
+    static void check(BeanManager container, Problems problems) {
+        Set<Bean<?>> candidates = container.getBeans(Storage.class);
+        try {
+            container.resolve(candidates);
+        } catch (AmbiguousResolutionException e) {
+            String names = candidates.stream()
+                    .map(bean -> bean.getBeanClass().getName())
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            problems.error(
+                    1512,
+                    Storage.class.getName(),
+                    "several beans have this type: " + names + ". A node has one storage: remove the others, or make"
+                            + " one an @Alternative with a @Priority");
+        }
+    }
+
+    /** The one bean, or the standard storage if there is none. */
+    static Storage find(BeanManager container) {
+        Instance<Storage> brought = container.createInstance().select(Storage.class);
+        return brought.isUnsatisfied() ? Storage.STANDARD : brought.get();
+    }
+}

@@ -1,0 +1,27 @@
+package io.muster.cdi.extension;
+
+import io.muster.cdi.Replicated;
+import jakarta.enterprise.inject.Vetoed;
+import jakarta.enterprise.inject.spi.AnnotatedType;
+import java.lang.reflect.Modifier;
+
+/** Classes that are not replicated themselves, but can spoil one that is: its subclasses. */
+final class SubclassFilter {
+    private SubclassFilter() {}
+
+    /** Whether a class deserves a look once all replicated ones are known. */
+    static boolean is(AnnotatedType<?> type) {
+        Class<?> javaClass = type.getJavaClass();
+        if (javaClass.isAnnotationPresent(Replicated.class)
+                || type.isAnnotationPresent(Vetoed.class)
+                || Modifier.isAbstract(javaClass.getModifiers())) {
+            return false;
+        }
+        for (Class<?> at = javaClass.getSuperclass(); at != null; at = at.getSuperclass()) {
+            if (at.isAnnotationPresent(Replicated.class)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

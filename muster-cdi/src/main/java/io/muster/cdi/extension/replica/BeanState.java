@@ -1,0 +1,114 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.cdi.extension.model.BeanMethod.Invoker;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.SnapshotMethods;
+import io.muster.codec.Codecs;
+import io.muster.codec.LiveState;
+import io.muster.codec.Packer;
+import io.muster.codec.Parts;
+import io.muster.codec.Unpacker;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one plain instance, written and read: its fields, and what its own methods carry beside them.
+ *
+ * <pre>
+ *  int form, fields         form 1: by field
+ *  int form, fields, parts  form 2: the same, and parts as the bean has written them
+ * </pre>
+ */
+final class BeanState {
+    private static final int BY_FIELD = 1;
+    private static final int WITH_PARTS = 2;
+
+    private final String name;
+    private final Object instance;
+    private final LiveState fields;
+    private final @Nullable SnapshotMethods own;
+    private final Parts parts;
+    /** The parts of the bean as its constructor made it. */
+    private final byte[] blank;
+
+    private BeanState(ReplicatedBean<?> bean, Object instance) {
+        this.name = bean.name();
+        this.instance = instance;
+        this.fields = bean.state().of(instance);
+        this.own = bean.own();
+        this.parts = new Parts(name, new Codecs());
+        Packer empty = new Packer();
+        save(empty);
+        this.blank = empty.toByteArray();
+    }
+
+    /**
+     * The state of a bean as its constructor made it.
+     *
+     * @throws DeploymentRejectedException if the bean cannot read what it writes: better now than when there is a state
+     *     to lose
+     */
+    static BeanState of(ReplicatedBean<?> bean, Object instance) {
+        try {
+            BeanState state = new BeanState(bean, instance);
+            state.load(new Unpacker(state.blank));
+            return state;
+        } catch (RuntimeException e) {
+            String why = e.getMessage() == null ? e.toString() : e.getMessage();
+            throw new DeploymentRejectedException(List.of("MUSTER-1118 "
+                    + bean.javaClass().getSimpleName() + ": its empty state cannot be saved and restored: " + why));
+        }
+    }
+
+    void write(Packer out) {
+        out.integer(own == null ? BY_FIELD : WITH_PARTS);
+        fields.write(out);
+        save(out);
+    }
+
+    /** Replaces a state that has been {@link #reset}. */
+    void read(Unpacker in) {
+        long form = in.integer();
+        if (form != BY_FIELD && form != WITH_PARTS) {
+            throw new IllegalStateException("bean " + name + " was saved in form " + form
+                    + ", which this version does not know: upgrade muster-cdi");
+        }
+        fields.read(in);
+        if (own != null) {
+            // an older build has written none: what the method makes of the other fields is made all the same
+            load(form == WITH_PARTS ? in : new Unpacker(blank));
+        } else if (form == WITH_PARTS && !in.nil()) {
+            throw new IllegalStateException("bean " + name + " holds what a @Snapshot method has written, and this"
+                    + " build has no @Restore that reads it: deploy one that does");
+        }
+    }
+
+    /** Brings back the state that the bean had at first. */
+    void reset() {
+        fields.reset();
+        load(new Unpacker(blank));
+    }
+
+    private void save(Packer out) {
+        if (own != null) {
+            parts.write(out, to -> call(own.save(), to));
+        }
+    }
+
+    private void load(Unpacker in) {
+        if (own != null) {
+            parts.read(in, from -> call(own.load(), from));
+        }
+    }
+
+    private void call(Invoker method, Object argument) {
+        try {
+            method.invoke(instance, new Object[] {argument});
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e.toString(), e);
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.ApplyContext;
+import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.Frozen;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated beans of one group as one state machine: decodes a command, invokes the plain instance, encodes what
+ * it returned or threw.
+ *
+ * <p>On the applier only, except for {@link #lastTime()}, which reads ask under the shared lock. An exception of the
+ * bean is a result. An {@code Error}, or a command that this build does not know, is not: it is thrown on and halts
+ * this replica, since a replica that skips or guesses is a replica that differs. Bytes that no build can have written
+ * are refused, on every replica alike.
+ *
+ * <pre>
+ * state = int form, int log time in ms, str "", int count, (str command), ...
+ *         (str bean name, state of the bean), ... nil
+ * </pre>
+ *
+ * <p>That is MessagePack; see {@link BeanState}. The commands are those that were ever applied. A build that lacks one
+ * of them is an older one, and would drop what only the newer ones keep: so it takes no such state.
+ */
+public final class BeanStateMachine implements CommandHandler {
+    /** Of what is written here; a time was the first number once. */
+    private static final int FORM = 2;
+    /** Stands before the commands; no bean is named so. */
+    private static final String COMMANDS = "";
+
+    private final Object node;
+    private final CommandTable table;
+    private final List<ReplicatedBean<?>> beans;
+    private final ReplicaInstances plain;
+    /** By name of the bean. */
+    private final SortedMap<String, BeanState> states = new TreeMap<>();
+    /** Names of all commands that were ever applied, by number. */
+    private final Map<Integer, String> applied = new ConcurrentHashMap<>();
+    /** Written under the exclusive lock of the group, read under the shared one. */
+    private Instant lastTime = Instant.EPOCH;
+
+    public BeanStateMachine(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
+        this.node = node;
+        this.table = table;
+        this.beans = beans;
+        this.plain = plain;
+        for (ReplicatedBean<?> bean : beans) {
+            states.put(bean.name(), BeanState.of(bean, plain.of(bean)));
+        }
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+        lastTime = context.time();
+        CommandTable.Call call = table.decode(command, context.index());
+        applied.putIfAbsent(call.command().number(), call.command().name());
+        WriteMethod method = call.command().method();
+        @Nullable Object[] arguments = call.arguments();
+        if (method.takesContext()) {
+            arguments[arguments.length - 1] = context;
+        }
+        Object target = plain.of(call.command().bean());
+        ReplicaScope turn = new ReplicaScope(node, context.group(), context, context.time());
+        try {
+            return ResultCodec.value(method, turn.run(() -> method.invoker().invoke(target, arguments)));
+        } catch (Exception e) {
+            return ResultCodec.failure(method, e);
+        } catch (Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(method.where() + " threw what is neither exception nor error", e);
+        }
+    }
+
+    /** Log time of the last applied entry. */
+    public Instant lastTime() {
+        return lastTime;
+    }
+
+    @Override
+    public Set<Integer> commands() {
+        return table.numbers();
+    }
+
+    @Override
+    public int number(byte[] command) {
+        try {
+            return table.number(CommandTable.name(command));
+        } catch (MalformedValueException e) {
+            return 0;
+        }
+    }
+
+    @Override
+    public boolean hasApplied(int number) {
+        return applied.containsKey(number);
+    }
+
+    @Override
+    public long digest() {
+        long sum = 0;
+        for (ReplicatedBean<?> bean : beans) {
+            sum = sum * 0x9e3779b97f4a7c15L + digest(bean);
+        }
+        return sum;
+    }
+
+    @Override
+    public SortedMap<String, Long> digests() {
+        SortedMap<String, Long> byBean = new TreeMap<>();
+        for (ReplicatedBean<?> bean : beans) {
+            byBean.put(bean.name(), digest(bean));
+        }
+        return byBean;
+    }
+
+    @Override
+    public String describe(byte[] command) {
+        return CommandTable.name(command);
+    }
+
+    @Override
+    public @Nullable String unsavable() {
+        // what cannot be saved was refused at deployment
+        return null;
+    }
+
+    @Override
+    public void save(OutputStream to) {
+        Packer out = new Packer(to);
+        write(out);
+        out.flush();
+    }
+
+    @Override
+    public @Nullable StateWriter freeze() {
+        return Frozen.of(this::write);
+    }
+
+    private void write(Packer out) {
+        out.integer(FORM);
+        out.integer(lastTime.toEpochMilli());
+        out.string(COMMANDS);
+        out.integer(applied.size());
+        applied.values().stream().sorted().forEach(out::string);
+        states.forEach((name, state) -> {
+            out.string(name);
+            state.write(out);
+        });
+        out.nil();
+    }
+
+    @Override
+    public void load(InputStream from) {
+        Unpacker in = new Unpacker(from);
+        long form = in.integer();
+        if (form != FORM) {
+            throw new IllegalStateException("it has the form " + form + ", this version of muster-cdi reads " + FORM
+                    + ". Deploy the version that wrote it");
+        }
+        lastTime = Instant.ofEpochMilli(in.integer());
+        // a bean that did not exist then begins empty
+        states.values().forEach(BeanState::reset);
+        applied.clear();
+        while (!in.nil()) {
+            String name = in.string();
+            BeanState state = states.get(name);
+            if (name.equals(COMMANDS)) {
+                readCommands(in);
+                continue;
+            }
+            if (state == null) {
+                throw new IllegalStateException("it holds a bean " + name
+                        + ", which this build does not have. Deploy the"
+                        + " build that wrote it, or name the class that took its place @Replicated(\"" + name + "\")");
+            }
+            state.read(in);
+        }
+        in.finish();
+    }
+
+    private void readCommands(Unpacker in) {
+        Set<Integer> known = table.numbers();
+        long count = in.integer();
+        for (long i = 0; i < count; i++) {
+            String name = in.string();
+            int number = table.number(name);
+            if (!known.contains(number)) {
+                int dot = name.indexOf('.');
+                throw new IllegalStateException("it holds what " + name + " has done, "
+                        + table.unknown(name.substring(0, dot), name.substring(dot + 1)));
+            }
+            applied.put(number, name);
+        }
+    }
+
+    private long digest(ReplicatedBean<?> bean) {
+        try {
+            return bean.state().digest(plain.of(bean));
+        } catch (NotEncodableException e) {
+            // A cycle, say. It is there on every replica alike, and no reason to stop one.
+            return e.path().hashCode();
+        }
+    }
+}

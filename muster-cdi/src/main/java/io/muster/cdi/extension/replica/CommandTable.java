@@ -1,0 +1,168 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.CommandRejectedException;
+import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All writes of one group by bean name and command id, and the form of their commands. Immutable.
+ *
+ * <pre>
+ * command = [bean name, command id, arguments]      MessagePack, an array of three
+ * </pre>
+ */
+public final class CommandTable {
+    private static final int PARTS = 3;
+
+    private final Map<Key, Command> commands = new HashMap<>();
+    private final String group;
+
+    private record Key(String bean, String id) {
+        @Override
+        public String toString() {
+            return bean + "." + id;
+        }
+    }
+
+    /**
+     * A write and the bean that it belongs to.
+     *
+     * @param name as {@link #name} tells it
+     * @param number as {@link #number} tells it
+     */
+    record Command(ReplicatedBean<?> bean, WriteMethod method, String name, int number) {}
+
+    /**
+     * A command read from the log.
+     *
+     * @param command what it calls
+     * @param arguments decoded arguments, with room for the context at the end if the method takes it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Call(Command command, @Nullable Object[] arguments) {}
+
+    public CommandTable(String group, Collection<ReplicatedBean<?>> beans) {
+        this.group = group;
+        for (ReplicatedBean<?> bean : beans) {
+            for (BeanMethod method : bean.methods()) {
+                if (method instanceof WriteMethod write) {
+                    add(bean, write, write.id());
+                    write.formerly().forEach(id -> add(bean, write, id));
+                }
+            }
+        }
+    }
+
+    private void add(ReplicatedBean<?> bean, WriteMethod write, String id) {
+        Key key = new Key(bean.name(), id);
+        String name = key.toString();
+        commands.put(key, new Command(bean, write, name, number(name)));
+    }
+
+    /** The bytes of a call. */
+    public static byte[] encode(ReplicatedBean<?> bean, WriteMethod method, @Nullable Object[] arguments) {
+        @Nullable Object[] given = arguments;
+        if (method.takesContext()) {
+            given = new @Nullable Object[arguments.length - 1];
+            System.arraycopy(arguments, 0, given, 0, given.length);
+        }
+        Packer out = new Packer();
+        out.tuple(PARTS);
+        out.string(bean.name());
+        out.string(method.id());
+        out.binary(method.arguments().encode(given));
+        return out.toByteArray();
+    }
+
+    /**
+     * The call behind the bytes.
+     *
+     * @throws CommandRejectedException if no build can have written them
+     * @throws IllegalStateException if this build does not know the command, or cannot read it: a replica must not
+     * guess
+     */
+    Call decode(byte[] bytes, long index) {
+        Key key;
+        byte[] packed;
+        try {
+            Unpacker in = new Unpacker(bytes);
+            key = key(in);
+            packed = in.binary();
+            in.finish();
+        } catch (MalformedValueException e) {
+            throw rejected(e);
+        }
+        Command command = commands.get(key);
+        if (command == null) {
+            throw new IllegalStateException("index " + index + " calls " + key + ", " + unknown(key.bean(), key.id()));
+        }
+        return new Call(command, arguments(command, packed, index));
+    }
+
+    /** What to do about a write that is not here. */
+    String unknown(String bean, String id) {
+        boolean known = commands.keySet().stream().anyMatch(key -> key.bean().equals(bean));
+        return "which this build does not know: deploy the build that wrote it, or "
+                + (known
+                        ? "give the method that took its place @Write(formerly = \"" + id + "\")"
+                        : "name the class that took its place @Replicated(\"" + bean + "\")");
+    }
+
+    private static Key key(Unpacker in) {
+        in.tuple(PARTS);
+        return new Key(in.string(), in.string());
+    }
+
+    private static @Nullable Object[] arguments(Command command, byte[] packed, long index) {
+        @Nullable Object[] arguments;
+        try {
+            arguments = command.method().arguments().decode(packed);
+        } catch (MalformedValueException e) {
+            if (!Unpacker.wellFormed(packed)) {
+                throw rejected(e);
+            }
+            throw new IllegalStateException(
+                    "index " + index + " holds a command that this build cannot read: " + e.getMessage(), e);
+        }
+        if (!command.method().takesContext()) {
+            return arguments;
+        }
+        @Nullable Object[] longer = new @Nullable Object[arguments.length + 1];
+        System.arraycopy(arguments, 0, longer, 0, arguments.length);
+        return longer;
+    }
+
+    private static CommandRejectedException rejected(MalformedValueException e) {
+        return new CommandRejectedException(
+                CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+    }
+
+    /** Numbers of all commands that this build can apply, also of those that it knows by an older id only. */
+    Set<Integer> numbers() {
+        return commands.values().stream().map(Command::number).collect(Collectors.toSet());
+    }
+
+    /** The name of a command, known or not: that of its bean, a dot, and the id that it has in the log. */
+    static String name(byte[] command) {
+        return key(new Unpacker(command)).toString();
+    }
+
+    /** By which the members compare their builds. */
+    int number(String name) {
+        CRC32C sum = new CRC32C();
+        sum.update((group + "/" + name).getBytes(StandardCharsets.UTF_8));
+        return (int) sum.getValue();
+    }
+}

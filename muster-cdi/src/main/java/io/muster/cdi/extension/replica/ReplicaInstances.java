@@ -1,0 +1,125 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.validation.InjectionCheck;
+import jakarta.enterprise.context.spi.CreationalContext;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.enterprise.inject.spi.DefinitionException;
+import jakarta.enterprise.inject.spi.InjectionPoint;
+import jakarta.enterprise.inject.spi.InjectionTarget;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that apply works on, one for each replicated bean: made and injected by the container, but wrapped by
+ * nobody. Made and destroyed by the thread that starts and stops; read by all.
+ */
+public final class ReplicaInstances {
+    private final Map<ReplicatedBean<?>, Made<?>> made = new LinkedHashMap<>();
+    private final IdentityHashMap<Object, ReplicatedBean<?>> byInstance = new IdentityHashMap<>();
+
+    /** One instance, and what is needed to end it. */
+    private record Made<T>(
+            InjectionTarget<T> target, CreationalContext<T> context, T instance, Map<Field, Class<?>> neighbours) {
+        static <T> Made<T> of(ReplicatedBean<T> bean, UninterceptedType<T> view, BeanManager container) {
+            InjectionTarget<T> target = targetOf(view, container);
+            CreationalContext<T> context = container.createCreationalContext(null);
+            T instance = target.produce(context);
+            if (instance.getClass() != bean.javaClass()) {
+                throw new DefinitionException("MUSTER-1006 " + bean.javaClass().getSimpleName()
+                        + ": the container made a " + instance.getClass().getName()
+                        + " instead of a plain instance. Remove what makes it wrap the class");
+            }
+            return new Made<>(target, context, instance, view.neighbours());
+        }
+
+        void inject(Map<Class<?>, Object> all) {
+            neighbours.forEach((field, type) -> {
+                try {
+                    field.setAccessible(true);
+                    field.set(instance, all.get(type));
+                } catch (IllegalAccessException e) {
+                    throw new IllegalStateException(field + " cannot be set", e);
+                }
+            });
+            // also runs initializer methods, which come after the fields
+            target.inject(instance, context);
+        }
+
+        void ready() {
+            target.postConstruct(instance);
+        }
+
+        void destroy() {
+            target.preDestroy(instance);
+            context.release();
+        }
+    }
+
+    /** Makes all instances, so that they can be injected into each other by {@link #inject()}. */
+    public ReplicaInstances(
+            Collection<ReplicatedBean<?>> beans, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all) {
+        for (ReplicatedBean<?> bean : beans) {
+            make(bean, container, all);
+        }
+    }
+
+    private <T> void make(ReplicatedBean<T> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all) {
+        Made<T> one = Made.of(bean, new UninterceptedType<>(bean.type(), container, all.keySet()), container);
+        made.put(bean, one);
+        byInstance.put(one.instance(), bean);
+    }
+
+    /** How the container fills a plain instance of the bean. */
+    private static <T> InjectionTarget<T> targetOf(UninterceptedType<T> view, BeanManager container) {
+        return container.getInjectionTargetFactory(view).createInjectionTarget(null);
+    }
+
+    /**
+     * Checks that everything can be injected, as the container does for its own beans, and that replicated beans which
+     * come in under another type than their class, an interface say, come in as they must.
+     */
+    public static void validate(
+            ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
+        InjectionCheck check = new InjectionCheck(bean, container, all, problems);
+        UninterceptedType<?> view = new UninterceptedType<>(bean.type(), container, all.keySet());
+        view.neighbours().forEach((field, type) -> check.check(field, type));
+        for (InjectionPoint point : targetOf(view, container).getInjectionPoints()) {
+            container.validate(point);
+            check.check(point);
+        }
+    }
+
+    /** Fills all instances, and runs their {@code @PostConstruct} when each of them may call all others. */
+    public void inject() {
+        Map<Class<?>, Object> all = new HashMap<>();
+        made.forEach((bean, one) -> all.put(bean.javaClass(), one.instance()));
+        made.values().forEach(one -> one.inject(all));
+        made.values().forEach(Made::ready);
+    }
+
+    /** Runs {@code @PreDestroy} of all instances. */
+    public void destroy() {
+        made.values().forEach(Made::destroy);
+    }
+
+    /** The plain instance of a bean. */
+    public <T> T of(ReplicatedBean<T> bean) {
+        Made<?> one = made.get(bean);
+        if (one == null) {
+            throw new IllegalStateException("no plain instance of " + bean);
+        }
+        return bean.javaClass().cast(one.instance());
+    }
+
+    /** The bean that an object is the plain instance of; null if it is none. */
+    public @Nullable ReplicatedBean<?> beanOf(Object instance) {
+        return byInstance.get(instance);
+    }
+}

@@ -1,0 +1,217 @@
+package io.muster.cdi.extension.replica;
+
+import jakarta.enterprise.inject.AmbiguousResolutionException;
+import jakarta.enterprise.inject.spi.AnnotatedConstructor;
+import jakarta.enterprise.inject.spi.AnnotatedField;
+import jakarta.enterprise.inject.spi.AnnotatedMethod;
+import jakarta.enterprise.inject.spi.AnnotatedParameter;
+import jakarta.enterprise.inject.spi.AnnotatedType;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.inject.Inject;
+import jakarta.interceptor.ExcludeClassInterceptors;
+import jakarta.interceptor.Interceptors;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replicated class as the container has to see it to make a plain instance: without interceptors, and without the
+ * fields for other replicated beans, which get the plain instances of those from us. If these were beans, whoever looks
+ * for all beans of a type would find them beside their facades, and change one replica only.
+ *
+ * <p>Why hidden: for a type with interceptor bindings a container expects a subclass of its own, and Weld then silently
+ * skips {@code @PostConstruct} of the instance that it made.
+ *
+ * @param <T> the class
+ */
+final class UninterceptedType<T> implements AnnotatedType<T> {
+    private final AnnotatedType<T> seen;
+    private final BeanManager container;
+    private final Set<Class<?>> replicated;
+    private final Set<Annotation> annotations;
+    private final Set<AnnotatedField<? super T>> fields = new LinkedHashSet<>();
+    private final Map<Field, Class<?>> neighbours = new LinkedHashMap<>();
+    private final Set<AnnotatedMethod<? super T>> methods;
+
+    UninterceptedType(AnnotatedType<T> seen, BeanManager container, Set<Class<?>> replicated) {
+        this.seen = seen;
+        this.container = container;
+        this.replicated = replicated;
+        this.annotations = withoutInterceptors(seen.getAnnotations());
+        for (AnnotatedField<? super T> field : seen.getFields()) {
+            Class<?> neighbour = field.isAnnotationPresent(Inject.class) ? replicatedTarget(field) : null;
+            if (neighbour == null) {
+                fields.add(field);
+            } else {
+                neighbours.put(field.getJavaMember(), neighbour);
+            }
+        }
+        this.methods = seen.getMethods().stream().map(this::view).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private Set<Annotation> withoutInterceptors(Set<Annotation> all) {
+        return all.stream().filter(a -> !intercepts(a.annotationType())).collect(Collectors.toSet());
+    }
+
+    /** A stereotype may carry bindings, and a plain instance needs none. */
+    private boolean intercepts(Class<? extends Annotation> type) {
+        return type == Interceptors.class
+                || type == ExcludeClassInterceptors.class
+                || container.isInterceptorBinding(type)
+                || container.isStereotype(type);
+    }
+
+    /** The fields for other replicated beans, and the classes of those. */
+    Map<Field, Class<?>> neighbours() {
+        return neighbours;
+    }
+
+    private <X> AnnotatedMethod<X> view(AnnotatedMethod<X> method) {
+        boolean bound = method.getAnnotations().stream().anyMatch(a -> intercepts(a.annotationType()));
+        return bound ? new Bare<>(method, withoutInterceptors(method.getAnnotations())) : method;
+    }
+
+    /** The replicated class whose facade the container would inject here; null for everything else. */
+    private @Nullable Class<?> replicatedTarget(AnnotatedField<?> field) {
+        Annotation[] qualifiers = field.getAnnotations().stream()
+                .filter(a -> container.isQualifier(a.annotationType()))
+                .toArray(Annotation[]::new);
+        try {
+            Bean<?> resolved = resolve(field.getBaseType(), qualifiers);
+            return resolved != null && replicated.contains(resolved.getBeanClass()) ? resolved.getBeanClass() : null;
+        } catch (AmbiguousResolutionException e) {
+            // Reported by the container when it validates the injection point.
+            return null;
+        }
+    }
+
+    private @Nullable Bean<?> resolve(Type type, Annotation[] qualifiers) {
+        Set<Bean<?>> candidates = container.getBeans(type, qualifiers);
+        return candidates.isEmpty() ? null : container.resolve(candidates);
+    }
+
+    @Override
+    public Class<T> getJavaClass() {
+        return seen.getJavaClass();
+    }
+
+    @Override
+    public Set<AnnotatedConstructor<T>> getConstructors() {
+        return seen.getConstructors();
+    }
+
+    @Override
+    public Set<AnnotatedMethod<? super T>> getMethods() {
+        return methods;
+    }
+
+    @Override
+    public Set<AnnotatedField<? super T>> getFields() {
+        return fields;
+    }
+
+    @Override
+    public Type getBaseType() {
+        return seen.getBaseType();
+    }
+
+    @Override
+    public Set<Type> getTypeClosure() {
+        return seen.getTypeClosure();
+    }
+
+    @Override
+    public <A extends Annotation> @Nullable A getAnnotation(Class<A> type) {
+        return find(annotations, type);
+    }
+
+    @Override
+    public <A extends Annotation> Set<A> getAnnotations(Class<A> type) {
+        return findAll(annotations, type);
+    }
+
+    @Override
+    public Set<Annotation> getAnnotations() {
+        return annotations;
+    }
+
+    @Override
+    public boolean isAnnotationPresent(Class<? extends Annotation> type) {
+        return find(annotations, type) != null;
+    }
+
+    private static <A extends Annotation> @Nullable A find(Set<Annotation> all, Class<A> type) {
+        return all.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
+    }
+
+    private static <A extends Annotation> Set<A> findAll(Set<Annotation> all, Class<A> type) {
+        return all.stream().filter(type::isInstance).map(type::cast).collect(Collectors.toSet());
+    }
+
+    /** A method without its interceptor bindings. */
+    private record Bare<X>(AnnotatedMethod<X> method, Set<Annotation> annotations) implements AnnotatedMethod<X> {
+        @Override
+        public Type getBaseType() {
+            return method.getBaseType();
+        }
+
+        @Override
+        public Set<Type> getTypeClosure() {
+            return method.getTypeClosure();
+        }
+
+        @Override
+        public <A extends Annotation> @Nullable A getAnnotation(Class<A> type) {
+            return find(annotations, type);
+        }
+
+        @Override
+        public <A extends Annotation> Set<A> getAnnotations(Class<A> type) {
+            return findAll(annotations, type);
+        }
+
+        @Override
+        public Set<Annotation> getAnnotations() {
+            return annotations;
+        }
+
+        @Override
+        public boolean isAnnotationPresent(Class<? extends Annotation> type) {
+            return find(annotations, type) != null;
+        }
+
+        @Override
+        public Method getJavaMember() {
+            return method.getJavaMember();
+        }
+
+        @Override
+        public List<AnnotatedParameter<X>> getParameters() {
+            return method.getParameters();
+        }
+
+        @Override
+        public boolean isStatic() {
+            return method.isStatic();
+        }
+
+        @Override
+        public AnnotatedType<X> getDeclaringType() {
+            return method.getDeclaringType();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "plain view of " + seen.getJavaClass().getName();
+    }
+}

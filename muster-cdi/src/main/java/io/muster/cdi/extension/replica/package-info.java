@@ -1,0 +1,9 @@
+/**
+ * Replicated beans as a state machine: command dispatch, state and results.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.cdi.extension.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,258 @@
+package io.muster.cdi.extension.routing;
+
+import io.muster.ApplicationFailedException;
+import io.muster.CommandRejectedException;
+import io.muster.CommandResult;
+import io.muster.Consistency;
+import io.muster.Group;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.cdi.CallOptions;
+import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
+import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.replica.BeanStateMachine;
+import io.muster.cdi.extension.replica.CommandTable;
+import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.replica.ReplicaScope;
+import io.muster.cdi.extension.replica.ResultCodec;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.read.ReadOptions;
+import jakarta.interceptor.InvocationContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens to a call of a replicated bean: a write becomes a command of its group, a read runs on the plain
+ * instance under the shared lock, and a call that comes out of an apply or a read of the same group is a plain call.
+ */
+public final class CallRouter {
+    private final Object identity;
+    private final MusterNode node;
+    private final ReplicaInstances instances;
+    private final Map<String, BeanStateMachine> machines;
+    private final MusterConfig.Calls defaults;
+
+    public CallRouter(
+            Object identity,
+            MusterNode node,
+            ReplicaInstances instances,
+            Map<String, BeanStateMachine> machines,
+            MusterConfig.Calls defaults) {
+        this.identity = identity;
+        this.node = node;
+        this.instances = instances;
+        this.machines = machines;
+        this.defaults = defaults;
+    }
+
+    public @Nullable Object route(InvocationContext call) throws Exception {
+        ReplicatedBean<?> bean = instances.beanOf(call.getTarget());
+        BeanMethod method = bean == null ? null : bean.method(call.getMethod());
+        if (bean == null || method == null) {
+            return call.proceed();
+        }
+        ReplicaScope turn = ReplicaScope.current();
+        if (turn != null && turn.node() == identity) {
+            checkInside(turn, bean, method);
+            return call.proceed();
+        }
+        return switch (method) {
+            case WriteMethod write -> write(call, bean, write);
+            case ReadMethod read -> read(call, bean, read);
+        };
+    }
+
+    /** A call through a facade from inside an apply or a read, for example by way of a bean that is not replicated. */
+    private static void checkInside(ReplicaScope turn, ReplicatedBean<?> bean, BeanMethod method) {
+        if (!turn.group().equals(bean.group())) {
+            throw new IllegalStateException("MUSTER-1114 " + method.where() + " of group " + bean.group()
+                    + " was called inside group " + turn.group()
+                    + ": that is neither atomic nor the same on every replica. Call it outside, or put both"
+                    + " beans into one"
+                    + " group");
+        }
+        if (!turn.applies() && method instanceof WriteMethod) {
+            throw new IllegalStateException("MUSTER-1105 " + method.where()
+                    + " was called inside a read: it would change this replica only. Make the caller a @Write");
+        }
+    }
+
+    /** The group of a bean for the client on whose behalf somebody calls. */
+    private Group groupOf(ReplicatedBean<?> bean, CallerContext caller) {
+        return node.group(bean.group()).in(caller.session());
+    }
+
+    // --- writes ---
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
+    private @Nullable Object write(InvocationContext call, ReplicatedBean<?> bean, WriteMethod method)
+            throws Exception {
+        Group group = groupOf(bean, CallerContext.of(call));
+        WriteInvocation attempt = WriteInvocation.of(call, method, defaults.writeTimeout());
+        if (method.invoker().isAsync()) {
+            return submit(call, bean, method, group, attempt)
+                    .handle((result, failure) -> later(method, attempt, result, failure));
+        }
+        CommandResult result = attempt.returned();
+        if (result != null) {
+            return open(method, attempt, result);
+        }
+        try {
+            byte[] command = encode(call, bean, method, attempt);
+            result = group.call(command, attempt.options(group, method.forward()));
+        } catch (MusterException e) {
+            throw attempt.failed(e);
+        }
+        return open(method, attempt, result);
+    }
+
+    private CompletableFuture<CommandResult> submit(
+            InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, Group group, WriteInvocation attempt) {
+        CommandResult returned = attempt.returned();
+        if (returned != null) {
+            return CompletableFuture.completedFuture(returned);
+        }
+        try {
+            byte[] command = encode(call, bean, method, attempt);
+            return group.submit(command, attempt.options(group, method.forward()));
+        } catch (MusterException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private byte[] encode(InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt) {
+        try {
+            return CommandTable.encode(bean, method, call.getParameters());
+        } catch (NotEncodableException e) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), attempt.id());
+        }
+    }
+
+    private static @Nullable Object open(WriteMethod method, WriteInvocation attempt, CommandResult result)
+            throws Exception {
+        if (method.timed() && !ResultCodec.isFailure(result.bytes())) {
+            attempt.returnedUnderTimeout(result);
+        } else {
+            attempt.answered();
+        }
+        try {
+            return ResultCodec.open(method, result.bytes(), result.index());
+        } catch (Exception | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new ApplicationFailedException(e.getClass().getName(), e.getMessage());
+        }
+    }
+
+    private static @Nullable Object later(
+            WriteMethod method, WriteInvocation attempt, @Nullable CommandResult result, @Nullable Throwable failure) {
+        if (failure != null || result == null) {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
+        }
+        try {
+            return open(method, attempt, result);
+        } catch (Exception e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    // --- reads ---
+
+    /** What a read gave; in a value, since a checked exception does not pass through a supplier. */
+    private record Answer(@Nullable Object value, @Nullable Throwable thrown) {
+        @Nullable
+        Object open() throws Exception {
+            if (thrown == null) {
+                return value;
+            }
+            if (thrown instanceof Exception exception) {
+                throw exception;
+            }
+            if (thrown instanceof Error error) {
+                throw error;
+            }
+            throw new IllegalStateException(thrown);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
+    private @Nullable Object read(InvocationContext call, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
+        @Nullable Object[] arguments = call.getParameters();
+        Object target = call.getTarget();
+        CallerContext caller = CallerContext.of(call);
+        ReadOptions options = options(method, caller.block());
+        Group group = groupOf(bean, caller);
+        if (!method.invoker().isAsync()) {
+            return ask(group, options, arguments, target, method).open();
+        }
+        CompletableFuture<Object> stage = new CompletableFuture<>();
+        Thread.ofVirtual().name("muster-read").start(() -> {
+            try {
+                stage.complete(ask(group, options, arguments, target, method).open());
+            } catch (Throwable e) {
+                stage.completeExceptionally(e);
+            }
+        });
+        return stage;
+    }
+
+    /** What the method asks for, unless the block around the call says something else. */
+    private ReadOptions options(ReadMethod method, CallOptions.@Nullable Block block) {
+        Duration timeout = method.timeout() == null ? defaults.readTimeout() : method.timeout();
+        Consistency level = method.level();
+        Duration bound = method.maxStaleness();
+        if (block != null) {
+            timeout = block.timeout().orElse(timeout);
+            level = block.level().orElse(level);
+            bound = block.maxStaleness().orElse(bound);
+        }
+        return level == Consistency.BOUNDED && bound != null
+                ? ReadOptions.bounded(bound, timeout)
+                : ReadOptions.of(level, timeout);
+    }
+
+    private Answer ask(
+            Group group, ReadOptions options, @Nullable Object[] arguments, Object target, ReadMethod method) {
+        BeanStateMachine machine = machines.get(group.name());
+        if (machine == null) {
+            throw new IllegalStateException("no state machine for group " + group.name());
+        }
+        return group.read(options, () -> {
+            ReplicaScope turn = new ReplicaScope(identity, group.name(), null, machine.lastTime());
+            try {
+                return new Answer(turn.run(() -> copied(method, method.invoker().invoke(target, arguments))), null);
+            } catch (Throwable e) {
+                return new Answer(null, e);
+            }
+        });
+    }
+
+    /** What leaves the lock shares nothing with the state. */
+    private static @Nullable Object copied(ReadMethod method, @Nullable Object returned) throws Throwable {
+        Object value = returned;
+        if (method.invoker().isAsync() && returned instanceof CompletionStage<?> stage) {
+            CompletableFuture<?> future = stage.toCompletableFuture();
+            if (!future.isDone()) {
+                throw new ResultCodec.IncompleteStageException(method.where());
+            }
+            try {
+                value = future.join();
+            } catch (CompletionException e) {
+                throw e.getCause() == null ? e : e.getCause();
+            }
+        }
+        TypeCodec<Object> codec = method.result();
+        return codec == null ? null : codec.copy(value);
+    }
+}

@@ -1,0 +1,157 @@
+package io.muster.cdi.extension.routing;
+
+import io.muster.CommandId;
+import io.muster.CommandResult;
+import io.muster.CommandTimeoutException;
+import io.muster.Group;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.WriteOptions;
+import io.muster.cdi.CallOptions;
+import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import jakarta.interceptor.InvocationContext;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One logical write of a caller. It rests in the context data of the interceptors around it, so that one that retries
+ * enters the router again with the same command id, until there is a result.
+ *
+ * <p>Used by the thread of the caller, and for an asynchronous write by the one that completes it.
+ */
+public final class WriteInvocation {
+    private static final String NAME = "io.muster.cdi.attempt";
+
+    private final CallOptions.@Nullable Block block;
+    private final String write;
+    private final Duration timeout;
+    private volatile @Nullable CommandId id;
+    private volatile @Nullable CommandResult returned;
+    /** Whether a try may have been written to the log: then nothing that a later one hears is definite. */
+    private volatile boolean ambiguous;
+    /** Whether it has taken key and id of the block. */
+    private volatile boolean holds;
+    /** Whether a try has begun and not ended. */
+    private volatile boolean open;
+    /** Whether one began while another was open, as after an asynchronous timeout: then none speaks for all. */
+    private volatile boolean overlapped;
+
+    private WriteInvocation(CallOptions.@Nullable Block block, String write, Duration timeout) {
+        this.block = block;
+        this.write = write;
+        this.timeout = timeout;
+        this.id = block == null ? null : block.id().orElse(null);
+        // whoever brings an id has called before
+        this.ambiguous = id != null;
+    }
+
+    /** Begins a try of the logical call that an invocation belongs to. */
+    static WriteInvocation of(InvocationContext call, WriteMethod method, Duration fallback) {
+        WriteInvocation attempt = (WriteInvocation) call.getContextData().computeIfAbsent(NAME, name -> {
+            Duration own = method.timeout() == null ? fallback : method.timeout();
+            CallOptions.Block block = CallerContext.of(call).block();
+            return new WriteInvocation(
+                    block, method.where(), block == null ? own : block.timeout().orElse(own));
+        });
+        attempt.begin();
+        return attempt;
+    }
+
+    private void begin() {
+        if (open) {
+            overlapped = true;
+        }
+        open = true;
+    }
+
+    /**
+     * What an invocation is told that did not get as far as its method. Of a read there is nothing that could have
+     * happened before.
+     */
+    public static MusterException notReached(InvocationContext call, MusterException failure) {
+        if (call.getContextData().get(NAME) instanceof WriteInvocation earlier) {
+            earlier.begin();
+            return earlier.failed(failure);
+        }
+        return call.getMethod().isAnnotationPresent(Write.class)
+                ? new WriteInvocation(CallerContext.of(call).block(), "", Duration.ZERO).failed(failure)
+                : failure;
+    }
+
+    /** Deadline of each try. */
+    Duration timeout() {
+        return timeout;
+    }
+
+    /** The id of the call; null as long as nothing was sent, and after a result. */
+    @Nullable
+    CommandId id() {
+        return id;
+    }
+
+    /**
+     * How the next try is sent: under the id of the last one, if that had no result.
+     *
+     * @throws IllegalStateException if another write has key and id of the block
+     */
+    WriteOptions options(Group group, boolean forward) {
+        if (block != null && !holds) {
+            block.take(write);
+            holds = true;
+        }
+        CommandId known = id;
+        if (known == null) {
+            known = group.newCommand();
+            id = known;
+        }
+        String key = block == null ? null : block.key().orElse(null);
+        return new WriteOptions(timeout, known, key, forward);
+    }
+
+    /**
+     * The write has returned under a timeout, which throws a result away that comes a moment too late: whoever calls
+     * again means this call, and gets that result.
+     */
+    void returnedUnderTimeout(CommandResult result) {
+        returned = result;
+        ambiguous = true;
+        open = false;
+    }
+
+    /** That result, null if there is none. Kept here, since replicas soon forget what they have answered. */
+    @Nullable
+    CommandResult returned() {
+        return returned;
+    }
+
+    /** There is a result: whoever calls again means another call. */
+    void answered() {
+        id = null;
+        ambiguous = false;
+        open = false;
+    }
+
+    /**
+     * There is no result: whoever calls again means this call.
+     *
+     * @return the exception to throw: the same one, unless it speaks for the last try only
+     */
+    MusterException failed(MusterException failure) {
+        // the node gives a call another id if its session has expired before it was sent
+        failure.commandId().ifPresent(used -> id = used);
+        if (block != null && holds) {
+            holds = false;
+            block.giveBack();
+        }
+        if (failure.outcome() == Outcome.UNKNOWN) {
+            ambiguous = true;
+        }
+        open = false;
+        if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
+            return new CommandTimeoutException(
+                    "an earlier try of this call may be in the log; the last one: " + failure.getMessage(), id);
+        }
+        return failure;
+    }
+}

@@ -1,0 +1,93 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.Read;
+import io.muster.cdi.Restore;
+import io.muster.cdi.Snapshot;
+import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.BeanMethod.Invoker;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.ReplicatedBean.Signature;
+import io.muster.cdi.extension.model.SnapshotMethods;
+import io.muster.spi.SnapshotIn;
+import io.muster.spi.SnapshotOut;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and checks the {@link Snapshot} and {@link Restore} methods of a bean class. Reports problem 1111. */
+final class SnapshotMethodReader {
+    private SnapshotMethodReader() {}
+
+    /** The methods of a class; null if it has none, or none that are sound. */
+    static @Nullable SnapshotMethods read(Class<?> type, MethodTable table, Problems problems) {
+        List<Method> saves = annotated(type, table, Snapshot.class);
+        List<Method> loads = annotated(type, table, Restore.class);
+        if (saves.isEmpty() != loads.isEmpty()) {
+            problems.error(
+                    1111,
+                    table.where(saves.isEmpty() ? loads.get(0) : saves.get(0)),
+                    saves.isEmpty()
+                            ? "is a @Restore, and no method is a @Snapshot. Write one that saves what this one reads"
+                            : "is a @Snapshot, and no method is a @Restore. Write one that reads what this one saves");
+            return null;
+        }
+        Invoker save = invoker(saves, table, Snapshot.class, SnapshotOut.class, problems);
+        Invoker load = invoker(loads, table, Restore.class, SnapshotIn.class, problems);
+        return save == null || load == null ? null : new SnapshotMethods(save, load);
+    }
+
+    private static List<Method> annotated(Class<?> type, MethodTable table, Class<? extends Annotation> annotation) {
+        List<Method> found = new ArrayList<>();
+        Set<Signature> overridden = new HashSet<>();
+        for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
+            for (Method method : at.getDeclaredMethods()) {
+                boolean hidden = !Modifier.isPrivate(method.getModifiers()) && !overridden.add(Signature.of(method));
+                if (!hidden && !method.isSynthetic() && table.annotation(method, annotation) != null) {
+                    found.add(method);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable Invoker invoker(
+            List<Method> methods,
+            MethodTable table,
+            Class<? extends Annotation> annotation,
+            Class<?> parameter,
+            Problems problems) {
+        if (methods.isEmpty()) {
+            return null;
+        }
+        Method method = methods.get(0);
+        String name = "is a @" + annotation.getSimpleName();
+        String wrong = null;
+        if (methods.size() > 1) {
+            wrong = " beside " + table.where(methods.get(1)) + ". Keep one, which calls the other";
+        } else if (method.getParameterCount() != 1
+                || method.getParameterTypes()[0] != parameter
+                || method.getReturnType() != void.class
+                || Modifier.isStatic(method.getModifiers())) {
+            wrong = " of another form. Write void " + method.getName() + "(" + parameter.getSimpleName() + ")";
+        } else if (Modifier.isPublic(method.getModifiers())
+                || table.annotation(method, Write.class) != null
+                || table.annotation(method, Read.class) != null) {
+            wrong = " that callers could reach, and it is for us alone. Make it not public, without @Write or @Read";
+        }
+        if (wrong == null) {
+            try {
+                return Invoker.of(method);
+            } catch (IllegalAccessException | InaccessibleObjectException e) {
+                wrong = " closed to reflection. Open its package to io.muster.cdi";
+            }
+        }
+        problems.error(1111, table.where(method), name + wrong);
+        return null;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Reading and checking of bean classes at deployment.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.cdi.extension.validation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.muster.node;
-
-/** The name of the logger that all packages of the node runtime share. */
-final class NodeLogger {
-    /** Users configure this name, so it does not follow the package of the class that logs. */
-    static final String NAME = "io.muster.node";
-
-    private NodeLogger() {}
-}

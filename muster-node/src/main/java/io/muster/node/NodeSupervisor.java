@@ -1,0 +1,283 @@
+package io.muster.node;
+
+import io.muster.ClusterEvent;
+import io.muster.CommandId;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.discovery.Discovery;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.client.StatusView;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.LogSpace;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.GroupReconciler;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.node.peer.AddressBook;
+import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.NodeContext;
+import io.muster.node.peer.PeerAdmission;
+import io.muster.raft.Input;
+import io.muster.raft.InvariantViolation;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Hello;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has to be seen to once a tick, and what happens when a part of the node fails: everything stops together, the
+ * connections break, and the other members elect at once.
+ */
+final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    /** How often each group is looked at: a heartbeat is five ticks or more, and nothing of this changes faster. */
+    private static final int LOOK_TICKS = 5;
+    /** Most groups that are asked for their members in one tick, on average. */
+    private static final int FOLLOWS_MAX = 100;
+    /** Most groups that are looked at in one tick. */
+    private static final int LOOKS_MAX = 64;
+
+    private final MusterConfig config;
+    private final Transport transport;
+    private final AddressBook addresses;
+    private final NodeHealth health;
+    private final CallLimiter admission;
+    private final EventHub events;
+    // why each group was not ready when it was last looked at; "" if it was
+    private final Map<String, String> reasons = new TreeMap<>();
+    private final @Nullable Discovery discovery;
+    private boolean refreshed;
+    private int followIn;
+    private long nextRefresh;
+    private long ticks;
+    private Iterator<Map.Entry<String, LocalGroup>> looks = Collections.emptyIterator();
+    private final PeerAdmission acquaintances;
+    private @Nullable NodeComponents parts;
+    private @Nullable FailureDetector liveness;
+    private @Nullable GroupReconciler keeper;
+
+    NodeSupervisor(
+            NodeContext context,
+            Transport transport,
+            AddressBook addresses,
+            @Nullable Discovery discovery,
+            NodeHealth health,
+            CallLimiter admission,
+            EventHub events) {
+        this.config = context.config();
+        this.acquaintances = context.acquaintances();
+        this.transport = transport;
+        this.addresses = addresses;
+        this.discovery = discovery;
+        this.health = health;
+        this.admission = admission;
+        this.events = events;
+    }
+
+    /** Told before the threads start; the keeper is null if no groups can be created. */
+    void begin(NodeComponents all, FailureDetector peers, @Nullable GroupReconciler groups) {
+        parts = all;
+        keeper = groups;
+        liveness = peers;
+        follow(all, peers, 0);
+    }
+
+    /** Looks up who the members are now, and connects with them. */
+    private void follow(NodeComponents all, FailureDetector peers, long now) {
+        all.roster()
+                .follow(all.groups().values().stream()
+                        .map(unit -> unit.driver().snapshot().status().membership())
+                        .toList());
+        addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
+        peers.follow(all.roster().members().keySet());
+    }
+
+    @Override
+    public void ticked(long now) {
+        if (parts != null && liveness != null && parts.roster().isOutdated() && --followIn <= 0) {
+            follow(parts, liveness, now);
+            // all groups are asked: while one after the other changes, that must not be all that this node does
+            followIn = parts.groups().size() / FOLLOWS_MAX;
+        }
+        acquaintances.tick(now);
+        if (parts != null && acquaintances.takeTurned()) {
+            addresses.renewAll();
+        }
+        discover(now);
+        List<PeerAddress> book = addresses.takeChanged(now);
+        if (book != null) {
+            transport.peers(book);
+        }
+        if (liveness != null) {
+            liveness.tick(transport, now);
+        }
+        if (keeper != null) {
+            keeper.tick(now);
+        }
+        if (parts != null && (looks.hasNext() || ++ticks % LOOK_TICKS == 0)) {
+            if (!looks.hasNext()) {
+                looks = parts.groups().entrySet().iterator();
+                reasons.keySet().retainAll(parts.groups().keySet());
+            }
+            for (int i = 0; i < LOOKS_MAX && looks.hasNext(); i++) {
+                Map.Entry<String, LocalGroup> next = looks.next();
+                look(next.getKey(), next.getValue(), now);
+            }
+        }
+    }
+
+    /** Takes what discovery has found, and now and then asks again who is at the addresses without a known node. */
+    private void discover(long now) {
+        Discovery name = discovery;
+        List<PeerAddress> found = name == null ? null : name.poll(now);
+        if (found != null) {
+            addresses.lookedUp(found);
+        }
+        if (liveness != null && (found != null || !refreshed || nextRefresh - now <= 0)) {
+            if (refreshed) {
+                addresses.askSilent(liveness::alive);
+            }
+            refreshed = true;
+            // whoever is no member yet asks to be one, in all groups
+            boolean joins = parts != null && acquaintances.joins();
+            boolean asks = joins || (parts != null && parts.roster().members().isEmpty());
+            if (joins) {
+                addresses.askAll();
+            }
+            Set<Long> leaders = new TreeSet<>();
+            if (parts != null) {
+                parts.lasting().forEach(status -> leaders.add(status.leader()));
+            }
+            addresses.leadersAre(leaders);
+            Duration pause = asks
+                    ? config.timing().heartbeatInterval()
+                    : leaders.contains(0L)
+                            ? config.timing().electionTimeout()
+                            : config.peers().pollInterval();
+            nextRefresh = now + pause.toNanos();
+            addresses.refresh(liveness::alive);
+        }
+    }
+
+    /** Tells what has changed about a group since the last tick. */
+    private void look(String name, LocalGroup unit, long now) {
+        // a round over many groups takes some ticks, in which one may be deleted
+        if (parts == null || !unit.equals(parts.groups().get(name))) {
+            return;
+        }
+        unit.watches().look();
+        PublishedStatus seen = unit.driver().snapshot();
+        if (health.room() == LogSpace.NONE) {
+            unit.driver().steward().stepAside(seen.status());
+        }
+        unit.driver().quorum(parts.view().quorum(seen, now));
+        String reason = parts.view().reason(seen, unit.state(), now);
+        String before = reasons.put(name, reason == null ? "" : reason);
+        long term = seen.status().term();
+        boolean wasReady = "".equals(before);
+        if (reason != null && reason.startsWith(StatusView.NOBODY_LEADS) && !reason.equals(before)) {
+            LOG.log(Level.WARNING, reason);
+        }
+        if (reason == null && !wasReady) {
+            events.publish(new ClusterEvent.NodeReady(name, term, config.node().id()));
+        } else if (reason != null && wasReady && !health.isStopping()) {
+            events.publish(
+                    new ClusterEvent.NodeNotReady(name, term, config.node().id(), reason));
+        }
+    }
+
+    @Override
+    public void identified(PeerAddress address, Hello who) {
+        addresses.identified(address, who);
+    }
+
+    @Override
+    public boolean mayCount(long peer) {
+        return acquaintances.mayCount(peer);
+    }
+
+    @Override
+    public void halt(String reason) {
+        fail(NodeHealth.Part.NODE, new InvariantViolation("node", reason));
+    }
+
+    @Override
+    public MusterException closing(@Nullable CommandId id) {
+        return health.refusal(id);
+    }
+
+    /** A part has failed: ends the node's part in the cluster. On any thread. */
+    void fail(NodeHealth.Part part, Throwable thrown) {
+        if (!health.fail(part, thrown) || parts == null) {
+            return;
+        }
+        String text = String.valueOf(health.failure());
+        LOG.log(Level.ERROR, text + ": this node takes no further part until it is restarted", thrown);
+        admission.shut(health::refusal);
+        parts.threads().stop();
+        parts.groups().forEach((name, unit) -> {
+            tell(part, name, unit.driver().snapshot(), text);
+            unit.watches().close(health.refusal(null));
+        });
+    }
+
+    private void tell(NodeHealth.Part part, String group, PublishedStatus seen, String text) {
+        String self = config.node().id();
+        long term = seen.status().term();
+        switch (part) {
+            case LOG -> events.publish(new ClusterEvent.StorageFailed(group, term, self, text));
+            case APPLIER -> events.publish(new ClusterEvent.ApplyHalted(group, term, self, text));
+            case NODE -> {
+                // the next line says it all
+            }
+        }
+        events.publish(new ClusterEvent.NodeNotReady(group, term, self, text));
+    }
+
+    @Override
+    public void joined(long peer) {
+        forEachGroup((name, term, id) -> new ClusterEvent.MemberJoined(name, term, id), peer);
+    }
+
+    @Override
+    public void suspected(long peer) {
+        forEachGroup((name, term, id) -> new ClusterEvent.MemberSuspected(name, term, id), peer);
+    }
+
+    @Override
+    public void silent(long peer, boolean is) {
+        if (parts != null) {
+            Input news = new Input.PeerSilent(peer, is);
+            parts.groups().values().forEach(unit -> unit.driver().hear(news));
+        }
+    }
+
+    /** Makes an event about a member. */
+    private interface AboutMember {
+        ClusterEvent event(String group, long term, String member);
+    }
+
+    /** Not for groups that were created: a thousand of them would say the same, and hold up the loop meanwhile. */
+    private void forEachGroup(AboutMember about, long peer) {
+        if (parts != null) {
+            String known = parts.roster().nameOf(peer);
+            String id = known == null ? "?" : known;
+            parts.table()
+                    .lasting()
+                    .forEach((name, unit) -> events.publish(
+                            about.event(name, unit.driver().snapshot().status().term(), id)));
+        }
+    }
+}

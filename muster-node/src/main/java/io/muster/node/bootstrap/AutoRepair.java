@@ -1,0 +1,152 @@
+package io.muster.node.bootstrap;
+
+import io.muster.DataDirectory;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.StorageException;
+import io.muster.discovery.Discovery;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.storage.NodeStorage;
+import io.muster.node.storage.OfflineDataDirectory;
+import io.muster.raft.Message;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.ClusterId;
+import io.muster.wire.Hello;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a node whose data are damaged get them from the others again (F9). It puts its own aside only while a majority
+ * of the voters runs without it, and says so itself: what damages one disk may damage all of them, at the same power
+ * cut, and then the damaged data are the best that there are. Until then nothing is changed.
+ */
+public final class AutoRepair implements StartupPhase {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    private final MusterConfig config;
+    private final StorageException damage;
+    private final OfflineDataDirectory data;
+    private final ClusterId cluster;
+    private final Transport transport;
+    private final @Nullable Discovery discovery;
+    private final Set<PeerAddress> configured = new LinkedHashSet<>();
+    private List<PeerAddress> found = List.of();
+    private List<PeerAddress> told = List.of();
+    // of the present round: which voters have this node for a member, and how many there are
+    private final Set<String> well = new TreeSet<>();
+    private int voters;
+    private boolean asked;
+    private long askedAt;
+
+    /**
+     * Knows whom to ask.
+     *
+     * @param damage why the data could not be opened
+     * @param data what is to be put aside
+     * @param cluster to which these data belong
+     * @param transport of a node that has no cluster yet
+     * @param discovery where more addresses come from, null if from nowhere
+     */
+    public AutoRepair(
+            MusterConfig config,
+            StorageException damage,
+            OfflineDataDirectory data,
+            ClusterId cluster,
+            Transport transport,
+            @Nullable Discovery discovery) {
+        this.config = config;
+        this.damage = damage;
+        this.data = data;
+        this.cluster = cluster;
+        this.transport = transport;
+        this.discovery = discovery;
+        for (MusterConfig.Peer peer : config.peers().list()) {
+            configured.add(PeerAddress.unnamed(peer.host(), peer.port()));
+        }
+    }
+
+    @Override
+    public Optional<NodeStorage.Origin> turn(long now) {
+        List<PeerAddress> news = discovery == null ? null : discovery.poll(now);
+        found = news == null ? found : news;
+        if (!asked || now - askedAt > config.timing().electionTimeout().toNanos()) {
+            asked = true;
+            askedAt = now;
+            ask();
+        }
+        if (!majorityIsWell()) {
+            return Optional.empty();
+        }
+        DataDirectory.Repair done;
+        try {
+            done = data.repair(true);
+        } catch (DeploymentRejectedException e) {
+            LOG.log(Level.INFO, "somebody looks at the directory, so the repair waits", e);
+            return Optional.empty();
+        }
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0203 node " + config.node().id() + " gets its data from " + well + " again. "
+                        + done.findings() + " Look at the disk"
+                        + done.aside().map(path -> ", then delete " + path).orElse(""));
+        return Optional.of(NodeStorage.Origin.joining(cluster));
+    }
+
+    /** Answers of an earlier round do not count: who gave them may be gone. */
+    private void ask() {
+        Set<PeerAddress> all = new LinkedHashSet<>(configured);
+        all.addAll(found);
+        all.addAll(told);
+        well.clear();
+        voters = 0;
+        transport.peers(List.of());
+        transport.peers(List.copyOf(all));
+    }
+
+    private boolean majorityIsWell() {
+        return voters > 0 && well.size() > voters / 2;
+    }
+
+    @Override
+    public String missing() {
+        return damage.getMessage() + ". Nothing was changed yet: this node gets its data from the others as soon as a"
+                + " majority of the voters runs without it; these run and have it for a member: " + well;
+    }
+
+    @Override
+    public void onIdentified(PeerAddress address, Hello who) {
+        if (who.cluster().equals(cluster)
+                && who.passport().knowsYou()
+                && !who.passport().wish().again()
+                && !who.nodeId().equals(config.node().id())) {
+            if (who.passport().voters() > 0) {
+                well.add(who.nodeId());
+                voters = Math.max(voters, who.passport().voters());
+            }
+            told = who.passport().members().stream()
+                    .flatMap(each -> Optional.ofNullable(PeerAddress.parse("", each)).stream())
+                    .toList();
+        }
+    }
+
+    @Override
+    public void onMessage(Message message) {}
+
+    @Override
+    public void onCall(long peer, Call call) {}
+
+    @Override
+    public void onConnected(long peer) {}
+
+    @Override
+    public void onDisconnected(long peer, DisconnectReason reason) {}
+}

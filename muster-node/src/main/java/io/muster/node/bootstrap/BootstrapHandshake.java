@@ -1,0 +1,57 @@
+package io.muster.node.bootstrap;
+
+import io.muster.MusterConfig;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.peer.RecentRejections;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.HandshakePolicy;
+import io.muster.transport.PeerAddress;
+import io.muster.wire.HandshakeInfo;
+import io.muster.wire.Hello;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node says and hears that has not opened its data yet: only whether it counts among those who could found a
+ * cluster. One whose data are damaged does not, since it had a cluster, and may hold the last copy of it.
+ */
+public final class BootstrapHandshake implements HandshakePolicy {
+    private final boolean founds;
+    private volatile int known = 1;
+    private final NodeEnvironment surroundings;
+    private final RecentRejections rebuffs = new RecentRejections();
+
+    public BootstrapHandshake(boolean founds, NodeEnvironment surroundings) {
+        this.founds = founds;
+        this.surroundings = surroundings;
+    }
+
+    /** Whether a node joins a cluster that others found: a founder votes from the first entry on. */
+    public static boolean joins(MusterConfig config) {
+        return config.membership().join() || !config.membership().votes();
+    }
+
+    @Override
+    public HandshakeInfo passport(long peer, @Nullable Hello theirs) {
+        HandshakeInfo.Wish wish = founds ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
+        int voters = founds ? known : 0;
+        return new HandshakeInfo(
+                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, List.of(), List.of(), Set.of());
+    }
+
+    /** So many founders are known by now, this node included. */
+    void counts(int founders) {
+        known = founders;
+    }
+
+    @Override
+    public void refused(PeerAddress address, DisconnectReason reason, String text) {
+        rebuffs.add(address, reason, text, surroundings.nanoTime());
+    }
+
+    /** Who is refused by whom, to be put behind a reason; empty if nobody is. */
+    String rebuffs() {
+        return rebuffs.text(surroundings.nanoTime());
+    }
+}

@@ -1,0 +1,235 @@
+package io.muster.node.bootstrap;
+
+import io.muster.MusterConfig;
+import io.muster.discovery.Discovery;
+import io.muster.node.storage.InitialVoters;
+import io.muster.node.storage.NodeStorage;
+import io.muster.raft.Message;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.ClusterId;
+import io.muster.wire.Hello;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who founds a cluster, when addresses are known but not the ids behind them: asks each address for the id
+ * of the node there, and answers the same question of others.
+ *
+ * <p>Nothing is founded before every configured address has answered. With discovery there must be exactly as many
+ * nodes as {@code muster.bootstrap.expect} says, and each of them must have counted as many. So an empty answer of a
+ * name server never makes a cluster of one, and more nodes than expected never make two clusters: each would have
+ * taken those whom it had heard first. As addresses are added to a name server one after the other, there is one set
+ * of that size at most, as long as nobody counts himself before he is listed. Addresses that stay silent may be left
+ * over from earlier; if they are fewer than those that answer, they hold nobody up for long.
+ *
+ * <p>Confined to the thread that calls it.
+ */
+public final class ClusterFormation implements StartupPhase {
+    /** Between two questions to the same node, which may have a cluster by now. */
+    private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** Whoever has not answered for that long may be somebody else by now. */
+    private static final long LASTS_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** For so many election timeouts nothing new was heard: who is silent now is not about to start. */
+    private static final int GONE_AFTER = 5;
+
+    private final MusterConfig config;
+    private final boolean joins;
+    private final Transport transport;
+    private final BootstrapHandshake door;
+    private final Set<String> named = new TreeSet<>();
+    private final Set<PeerAddress> configured;
+    private final @Nullable Discovery discovery;
+    private Set<PeerAddress> listed;
+    private boolean lookedUp;
+    // who has answered last at an address that is listed
+    private final Map<PeerAddress, Answer> heard = new HashMap<>();
+    private long changedAt;
+    private long askAt;
+    private boolean asked;
+    // a cluster that somebody who has answered belongs to, since when that is known, and whether this node is in it
+    private ClusterId cluster = ClusterId.UNKNOWN;
+    private long knownSince;
+    private boolean member;
+    private long now;
+
+    /**
+     * What a node has said last.
+     *
+     * @param id its id
+     * @param founds whether it counts among the founders
+     * @param counts how many of them it knows, 0 if it does not say
+     * @param at when that was
+     */
+    private record Answer(String id, boolean founds, int counts, long at) {}
+
+    /**
+     * Knows what is configured.
+     *
+     * @param transport of a node that has no cluster yet
+     * @param door of that transport
+     * @param discovery where more addresses come from, null if from nowhere
+     */
+    public ClusterFormation(
+            MusterConfig config, Transport transport, BootstrapHandshake door, @Nullable Discovery discovery) {
+        this.config = config;
+        this.joins = BootstrapHandshake.joins(config);
+        this.transport = transport;
+        this.door = door;
+        this.discovery = discovery;
+        Set<PeerAddress> bare = new LinkedHashSet<>();
+        for (MusterConfig.Peer peer : config.peers().list()) {
+            if (peer.id() == null || joins) {
+                bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
+            } else {
+                named.add(peer.id());
+            }
+        }
+        if (!joins) {
+            named.add(config.node().id());
+        }
+        this.configured = Set.copyOf(bare);
+        this.listed = bare;
+    }
+
+    @Override
+    public Optional<NodeStorage.Origin> turn(long time) {
+        now = time;
+        List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
+        if (heard.values().removeIf(answer -> now - answer.at > LASTS_NANOS) || found != null) {
+            changedAt = now;
+        }
+        if (found != null) {
+            lookedUp = true;
+            listed = new LinkedHashSet<>(configured);
+            listed.addAll(found);
+            heard.keySet().retainAll(listed);
+        }
+        if (found != null || !asked || askAt - now <= 0) {
+            asked = true;
+            askAt = now + PAUSE_NANOS;
+            transport.peers(new ArrayList<>(listed));
+        }
+        door.counts(founders().size());
+        if (joins) {
+            return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
+        }
+        if (complete()) {
+            NodeStorage.Origin founders = NodeStorage.Origin.founding(
+                    InitialVoters.of(founders()), config.node().clusterName());
+            boolean ours = !cluster.known() || cluster.equals(founders.cluster());
+            return Optional.of(ours ? founders : NodeStorage.Origin.joining(cluster));
+        }
+        // a founder waits for the other founders, but not for those who will never answer
+        long patience = 2 * config.timing().electionTimeout().toNanos();
+        return cluster.known() && (!member || now - knownSince > patience)
+                ? Optional.of(NodeStorage.Origin.joining(cluster))
+                : Optional.empty();
+    }
+
+    private boolean complete() {
+        int count = founders().size();
+        boolean all = silent().isEmpty();
+        return config.peers().discovered()
+                ? (all || restIsGone())
+                        && isListed()
+                        && count == config.peers().bootstrapExpect()
+                        && heard.values().stream().allMatch(answer -> answer.counts == 0 || answer.counts == count)
+                : all;
+    }
+
+    /** Only a minority can be left out: the others could do the same. */
+    private boolean restIsGone() {
+        long patience = GONE_AFTER * config.timing().electionTimeout().toNanos();
+        int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
+        return now - changedAt > patience && 2 * founders().size() > nodes;
+    }
+
+    private boolean answers(String id) {
+        return heard.values().stream().anyMatch(answer -> answer.id.equals(id));
+    }
+
+    /** A file may name the others only, and says all at once; a name server lists one after the other. */
+    private boolean isListed() {
+        return lookedUp
+                && (config.peers().discoveryDns() == null
+                        || answers(config.node().id()));
+    }
+
+    private Set<String> founders() {
+        Set<String> all = new TreeSet<>(named);
+        heard.values().stream().filter(answer -> answer.founds).forEach(answer -> all.add(answer.id));
+        return all;
+    }
+
+    private List<PeerAddress> silent() {
+        return listed.stream().filter(address -> !heard.containsKey(address)).toList();
+    }
+
+    @Override
+    public String missing() {
+        String open = silent().isEmpty() ? "" : "waiting for an answer of " + silent();
+        String refused = door.rebuffs();
+        if (joins) {
+            return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
+        }
+        if (!config.peers().discovered()) {
+            return open + " to form a cluster; known are " + founders() + refused;
+        }
+        int expect = config.peers().bootstrapExpect();
+        if (expect == 0) {
+            return "MUSTER-1506 nobody who has answered has a cluster that this node could join, and to found one"
+                    + " muster.bootstrap.expect must say how many nodes do" + (open.isEmpty() ? "" : "; " + open)
+                    + trouble();
+        }
+        int count = founders().size();
+        return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + founders()
+                + (count > expect ? "; these are too many to found a cluster, correct one of both" : "")
+                + (open.isEmpty() ? "" : "; " + open)
+                + (lookedUp && !isListed() ? "; the address of this node is not listed yet" : "")
+                + trouble();
+    }
+
+    private String trouble() {
+        return (discovery == null || discovery.failure().isEmpty() ? "" : "; " + discovery.failure()) + door.rebuffs();
+    }
+
+    @Override
+    public void onIdentified(PeerAddress address, Hello who) {
+        if (listed.contains(address)) {
+            boolean founds = !who.passport().wish().joins();
+            int counts = founds && !who.cluster().known() ? who.passport().voters() : 0;
+            Answer before = heard.put(address, new Answer(who.nodeId(), founds, counts, now));
+            changedAt = before == null ? now : changedAt;
+        }
+        if (who.cluster().known()) {
+            knownSince = cluster.known() ? knownSince : now;
+            cluster = who.cluster();
+            member |= who.passport().knowsYou();
+        }
+    }
+
+    @Override
+    public void onMessage(Message message) {}
+
+    @Override
+    public void onCall(long peer, Call call) {}
+
+    @Override
+    public void onConnected(long peer) {}
+
+    @Override
+    public void onDisconnected(long peer, DisconnectReason reason) {}
+}

@@ -1,0 +1,22 @@
+package io.muster.node.bootstrap;
+
+import io.muster.node.storage.NodeStorage;
+import io.muster.transport.Transport;
+import java.util.Optional;
+
+/**
+ * What a node waits for that cannot open its data yet. Hears the answers of others between its turns; confined to the
+ * thread that calls it.
+ */
+public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, AutoRepair {
+    /**
+     * Looks at what has been answered, and asks whoever is to be asked.
+     *
+     * @param now monotonic time in nanoseconds
+     * @return where this node belongs, as soon as it can open its data
+     */
+    Optional<NodeStorage.Origin> turn(long now);
+
+    /** What is missing, in words. */
+    String missing();
+}

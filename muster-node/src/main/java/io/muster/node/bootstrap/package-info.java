@@ -1,0 +1,9 @@
+/**
+ * Cluster formation and repair before the log opens.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.bootstrap;
+
+import org.jspecify.annotations.NullMarked;

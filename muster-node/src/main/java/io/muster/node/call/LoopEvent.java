@@ -1,0 +1,71 @@
+package io.muster.node.call;
+
+import io.muster.duty.Mailbox;
+import io.muster.raft.Entry;
+import io.muster.raft.SnapshotMark;
+import java.util.List;
+
+/** What the other threads of the node tell the loop. */
+public abstract sealed class LoopEvent extends Mailbox.Item {
+    public final int group;
+
+    private LoopEvent(int group) {
+        this.group = group;
+    }
+
+    /** All writes of a group up to this one are durable. */
+    public static final class Persisted extends LoopEvent {
+        public final long sequence;
+
+        public Persisted(int group, long sequence) {
+            super(group);
+            this.sequence = sequence;
+        }
+    }
+
+    /** Entries were read from the log. */
+    public static final class Fetched extends LoopEvent {
+        public final long reader;
+        public final List<Entry> entries;
+
+        public Fetched(int group, long reader, List<Entry> entries) {
+            super(group);
+            this.reader = reader;
+            this.entries = entries;
+        }
+    }
+
+    /** A batch was applied; these waiters are the loop's to answer. */
+    public static final class Applied extends LoopEvent {
+        public final long index;
+        public final List<AppliedCall> settled;
+
+        public Applied(int group, long index, List<AppliedCall> settled) {
+            super(group);
+            this.index = index;
+            this.settled = settled;
+        }
+    }
+
+    /** A snapshot of the own state is durable. */
+    public static final class SnapshotTaken extends LoopEvent {
+        public final SnapshotMark mark;
+        public final long retain;
+
+        public SnapshotTaken(int group, SnapshotMark mark, long retain) {
+            super(group);
+            this.mark = mark;
+            this.retain = retain;
+        }
+    }
+
+    /** A snapshot of another node is durable here. */
+    public static final class SnapshotFetched extends LoopEvent {
+        public final SnapshotMark mark;
+
+        public SnapshotFetched(int group, SnapshotMark mark) {
+            super(group);
+            this.mark = mark;
+        }
+    }
+}

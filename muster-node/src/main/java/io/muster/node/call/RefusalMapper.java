@@ -1,0 +1,118 @@
+package io.muster.node.call;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.CommandId;
+import io.muster.CommandRejectedException;
+import io.muster.MembershipException;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.NotLeaderException;
+import io.muster.NotReadyException;
+import io.muster.Outcome;
+import io.muster.OverloadedException;
+import io.muster.StorageException;
+import io.muster.raft.Refusal;
+import java.time.Duration;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says refusals of the core in the words of the API, and sends them through the wire as a text that starts with a code.
+ */
+public final class RefusalMapper {
+    private static final Duration SOON = Duration.ofMillis(100);
+
+    private RefusalMapper() {}
+
+    /** The exception of a refusal, for the one who has to give up on it. */
+    public static MusterException of(
+            Refusal refusal, @Nullable CommandId id, LongFunction<@Nullable String> nameOf, Duration election) {
+        return switch (refusal) {
+            case Refusal.NotLeader(long leader) ->
+                leader == 0
+                        ? new NoQuorumException("no leader is known", election, id)
+                        : new NotLeaderException(nameOf.apply(leader), null, id);
+            case Refusal.NoQuorum(int reachable, int needed) ->
+                new NoQuorumException("the leader reaches " + reachable + " voters and needs " + needed, election, id);
+            case Refusal.HandingOver(long target) ->
+                new NoQuorumException("the leadership is being handed over to " + nameOf.apply(target), election, id);
+            case Refusal.ChangePending(long index) ->
+                new MembershipException(
+                        MembershipException.Reason.PENDING,
+                        "the configuration at index " + index + " is not settled yet; one change at a time");
+            case Refusal.NotCaughtUp(long member, long held, long needed) ->
+                new MembershipException(
+                        MembershipException.Reason.NOT_CAUGHT_UP,
+                        "node " + name(nameOf, member) + " holds the log up to " + held + " and needs " + needed
+                                + " before it can vote");
+            case Refusal.BadChange(String why) -> new MembershipException(MembershipException.Reason.IMPOSSIBLE, why);
+            case Refusal.Overloaded(String limit) -> new OverloadedException(limit, SOON, id);
+            case Refusal.TooLarge(int bytes, int max) -> tooLarge(bytes, max, id);
+            case Refusal.Halted(String reason) -> new NotReadyException(Phase.HALTED, reason, id);
+        };
+    }
+
+    private static String name(LongFunction<@Nullable String> nameOf, long key) {
+        String name = nameOf.apply(key);
+        return name == null ? "#" + Long.toHexString(key) : name;
+    }
+
+    public static CommandRejectedException tooLarge(int bytes, int max, @Nullable CommandId id) {
+        return new CommandRejectedException(
+                CommandRejectedException.Reason.TOO_LARGE,
+                "command of " + bytes + " bytes, at most " + max + " fit (muster.limits.command-size)",
+                id);
+    }
+
+    /** What every replica says of bytes that no build can have meant. */
+    public static CommandRejectedException noCommand(@Nullable CommandId id) {
+        return new CommandRejectedException(
+                CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
+    }
+
+    /** Text for the node that forwarded the call. */
+    public static String text(MusterException refusal) {
+        return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
+    }
+
+    /** The exception behind a text from the leader. */
+    public static MusterException parse(String text, @Nullable CommandId id, Duration election) {
+        return parse(text, "the leader says: ", id, election);
+    }
+
+    /** The refusal of one call, said of another one that has waited for the same reason. */
+    public static MusterException again(
+            MusterException refusal, String how, @Nullable CommandId id, Duration election) {
+        String text = text(refusal);
+        int end = text.lastIndexOf(" [command ");
+        return parse(end < 0 ? text : text.substring(0, end), how, id, election);
+    }
+
+    private static MusterException parse(String text, String who, @Nullable CommandId id, Duration election) {
+        String said = who + text;
+        if (text.startsWith(OverloadedException.CODE)) {
+            return new OverloadedException(said, SOON, id);
+        }
+        if (text.startsWith(CommandRejectedException.CODE)) {
+            CommandRejectedException.Reason reason = text.contains(CommandRejectedException.Reason.NOT_ENCODABLE.name())
+                    ? CommandRejectedException.Reason.NOT_ENCODABLE
+                    : CommandRejectedException.Reason.TOO_LARGE;
+            return new CommandRejectedException(reason, said, id);
+        }
+        for (MembershipException.Reason reason : MembershipException.Reason.values()) {
+            String start = MembershipException.CODE + " " + reason + ": ";
+            if (text.startsWith(start)) {
+                return new MembershipException(reason, who + text.substring(start.length()));
+            }
+        }
+        for (StorageException.Reason reason : StorageException.Reason.values()) {
+            if (text.startsWith(reason.code())) {
+                return new StorageException(reason, Outcome.DEFINITE, said, id);
+            }
+        }
+        if (text.startsWith(NoQuorumException.CODE) || text.startsWith(NotLeaderException.CODE)) {
+            return new NoQuorumException(said, election, id);
+        }
+        return new NotReadyException(Phase.RUNNING, said, id);
+    }
+}

@@ -1,0 +1,22 @@
+package io.muster.node.call;
+
+import io.muster.duty.Mailbox;
+
+/** What callers ask of the loop. */
+public abstract sealed class Request extends Mailbox.Item permits WriteCall, ReadCall, Request.Run {
+    public final int group;
+
+    Request(int group) {
+        this.group = group;
+    }
+
+    /** Something to run on the loop: the life cycle speaks with it this way. */
+    public static final class Run extends Request {
+        public final Runnable task;
+
+        public Run(Runnable task) {
+            super(0);
+            this.task = task;
+        }
+    }
+}

@@ -1,0 +1,314 @@
+package io.muster.node.client;
+
+import io.muster.CallInterruptedException;
+import io.muster.ClusterStatus;
+import io.muster.CommandId;
+import io.muster.CommandRejectedException;
+import io.muster.CommandResult;
+import io.muster.CommandTimeoutException;
+import io.muster.Group;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.WriteOptions;
+import io.muster.apply.Envelope;
+import io.muster.apply.TypedStateMachine;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.CallFuture;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.NodeSession;
+import io.muster.node.call.NodeSessions;
+import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.Request;
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.loop.GroupContext;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.raft.EntryKind;
+import io.muster.read.ClientSession;
+import io.muster.read.ReadOptions;
+import io.muster.spi.CommandHandler;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One group as callers see it. Encodes and checks on the caller's thread, then leaves everything to the loop. */
+public final class GroupHandle implements Group, AsyncReads {
+    /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private final int id;
+    private final String name;
+    private final MusterConfig config;
+    private final CommandHandler handler;
+    private final GroupStateMachine state;
+    private final NodeSessions sessions;
+    private final CallLimiter admission;
+    private final Mailbox<Request> requests;
+    private final NodeMetrics metrics;
+    private final NodeEnvironment surroundings;
+    private final GroupReads reads;
+    private final GroupLifetime tenure;
+    private final Supplier<UUID> cluster;
+    private final Supplier<ClusterStatus> status;
+
+    public GroupHandle(
+            GroupContext wiring,
+            CommandHandler handler,
+            CallLimiter admission,
+            Mailbox<Request> requests,
+            GroupReads reads,
+            Supplier<ClusterStatus> status) {
+        this.id = wiring.id();
+        this.name = wiring.name();
+        this.config = wiring.node().config();
+        this.handler = handler;
+        this.state = wiring.state();
+        this.sessions = wiring.sessions();
+        this.admission = admission;
+        this.requests = requests;
+        this.metrics = wiring.node().metrics();
+        this.surroundings = wiring.surroundings();
+        this.reads = reads;
+        this.tenure = wiring.tenure();
+        this.cluster = () -> clusterOf(wiring);
+        this.status = status;
+    }
+
+    /** What positions of clients belong to: for a group that may have had namesakes each of them is a cluster apart. */
+    private static UUID clusterOf(GroupContext wiring) {
+        UUID cluster = wiring.node().cluster();
+        return wiring.id() > 0
+                ? cluster
+                : new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() ^ wiring.id());
+    }
+
+    boolean mayHaveHadNamesake() {
+        return id < 0;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public CommandId newCommand() {
+        return sessions.draw().id();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options) {
+        return write(command, options, Entry.FOREIGN).future;
+    }
+
+    @Override
+    public CommandResult call(byte[] command, WriteOptions options) {
+        return await(write(command, options, Entry.FOREIGN_WAITING), options.timeout());
+    }
+
+    /** How a command comes in: whether its bytes are to be checked, and whether its caller may wait at the door. */
+    private enum Entry {
+        FOREIGN(true, false),
+        FOREIGN_WAITING(true, true),
+        OWN(false, false),
+        OWN_WAITING(false, true);
+
+        private final boolean checked;
+        private final boolean waits;
+
+        Entry(boolean checked, boolean waits) {
+            this.checked = checked;
+            this.waits = waits;
+        }
+    }
+
+    /** The id of a call, its session if that is the present one of this node, and whether nothing was sent under it. */
+    private record Name(@Nullable NodeSession session, CommandId id, boolean fresh) {}
+
+    /** A write that is under way, or was refused. */
+    private record Submitted(CommandId id, CompletableFuture<CommandResult> future) {}
+
+    private Submitted write(byte[] command, WriteOptions options, Entry entry) {
+        Name named = name(options.commandId());
+        MusterException refusal = fault(command, named.id, entry);
+        if (refusal != null) {
+            return refused(named, refusal);
+        }
+        WriteCall call = call(command, options, named);
+        refusal = entry.waits
+                ? admission.enter(call.bytes, call.id, call.deadline)
+                : admission.enter(call.bytes, call.id);
+        if (refusal == null && !requests.offer(call)) {
+            admission.leave(call.bytes);
+            refusal = full(call.id);
+        }
+        if (refusal == null) {
+            tenure.answer(call);
+        }
+        return refusal == null ? new Submitted(named.id, call.future) : refused(named, refusal);
+    }
+
+    private Name name(@Nullable CommandId given) {
+        if (given == null) {
+            NodeSessions.Drawn drawn = sessions.drawForUse();
+            return new Name(drawn.session(), drawn.id(), true);
+        }
+        NodeSession current = sessions.current();
+        if (current.id != given.session()) {
+            return new Name(null, given, false);
+        }
+        // an id from newCommand() that is used for the first time is as good as one drawn here
+        return new Name(current, given, current.claim(given.sequence()));
+    }
+
+    /** What is wrong with the bytes themselves; looked at before anything is made of them. */
+    private @Nullable MusterException fault(byte[] command, CommandId callId, Entry entry) {
+        if (command.length > config.limits().commandSize()) {
+            return RefusalMapper.tooLarge(command.length, config.limits().commandSize(), callId);
+        }
+        String fault = entry.checked ? handler.fault(command) : null;
+        return fault == null
+                ? null
+                : new CommandRejectedException(
+                        CommandRejectedException.Reason.NOT_ENCODABLE,
+                        "these bytes are no command of group " + name + ": " + fault,
+                        callId);
+    }
+
+    private WriteCall call(byte[] command, WriteOptions options, Name named) {
+        String key = options.idempotencyKey();
+        NodeSession session = named.session;
+        byte[] envelope = Envelope.command(
+                named.id,
+                session == null ? 0 : session.ackBelow(),
+                key == null
+                        ? null
+                        : new Envelope.Key(
+                                key,
+                                config.sessions().idempotencyWindow().toMillis(),
+                                config.sessions().idempotencyMax()),
+                command);
+        return new WriteCall(
+                id,
+                new WriteCall.Options(
+                        EntryKind.COMMAND,
+                        envelope,
+                        named.id,
+                        session,
+                        named.fresh,
+                        surroundings.nanoTime() + options.timeout().toNanos(),
+                        options.forward(),
+                        key),
+                new CallFuture<>(surroundings),
+                admission);
+    }
+
+    private Submitted refused(Name named, MusterException refusal) {
+        metrics.failed(refusal.outcome());
+        sessions.refused(named.session, named.id, refusal.retryable());
+        return new Submitted(named.id, CompletableFuture.failedFuture(refusal));
+    }
+
+    private MusterException full(@Nullable CommandId callId) {
+        // closed for good if the node has stopped meanwhile, and then the door says so
+        MusterException shut = admission.enter(0, callId);
+        if (shut != null) {
+            return shut;
+        }
+        admission.leave(0);
+        return new OverloadedException("muster.limits.queue", Duration.ofMillis(100), callId);
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
+    public <R extends @Nullable Object> R write(Object command, Duration timeout) {
+        TypedStateMachine typed = typed();
+        return typed.result(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
+    }
+
+    private static CommandResult await(Submitted call, Duration timeout) {
+        try {
+            return call.future.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw thrown(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("the result of a write", call.id);
+        } catch (TimeoutException e) {
+            throw new CommandTimeoutException("the loop of this node did not answer", call.id);
+        }
+    }
+
+    /** What a call that has failed ended with. */
+    static MusterException thrown(ExecutionException e) {
+        if (e.getCause() instanceof MusterException failure) {
+            return failure;
+        }
+        throw new IllegalStateException("a call ended with something that is no failure of ours", e);
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals")
+    public <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout) {
+        TypedStateMachine typed = typed();
+        return write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN)
+                .future
+                .thenApply(typed::result);
+    }
+
+    TypedStateMachine typed() {
+        if (handler instanceof TypedStateMachine typed) {
+            return typed;
+        }
+        throw new IllegalStateException(
+                "group " + name + " has no typed state machine: submit bytes, or give it a StateMachine");
+    }
+
+    @Override
+    public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
+        return reads.read(options, GroupReads.NO_SESSION, query);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
+        return reads.readLater(options, GroupReads.NO_SESSION, query);
+    }
+
+    /** Waits until this node has applied all that is committed now. */
+    public void catchUp(Duration timeout) {
+        reads.catchUp(timeout);
+    }
+
+    @Override
+    public <S> S machine(Class<S> type) {
+        Object machine = typed().machine();
+        if (!type.isInstance(machine)) {
+            throw new IllegalStateException("the state machine of group " + name + " is a "
+                    + machine.getClass().getName() + ", no " + type.getName());
+        }
+        return type.cast(machine);
+    }
+
+    @Override
+    public Group in(ClientSession session) {
+        return new SessionGroup(this, reads, state, cluster, session);
+    }
+
+    @Override
+    public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
+        return reads.whenApplied(index, timeout);
+    }
+
+    @Override
+    public ClusterStatus status() {
+        return status.get();
+    }
+}

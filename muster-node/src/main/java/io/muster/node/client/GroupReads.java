@@ -1,0 +1,362 @@
+package io.muster.node.client;
+
+import io.muster.CallInterruptedException;
+import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.OverloadedException;
+import io.muster.ReadTimeoutException;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.CallFuture;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.ReadCall;
+import io.muster.node.call.Request;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.env.StepObserver;
+import io.muster.node.loop.GroupContext;
+import io.muster.node.loop.ReadLeases;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionTokenException;
+import io.muster.read.StaleReadException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads of one group, on the threads of their callers. Each level is a question that is answered again and again until
+ * the answer is yes: may the state of this node be read now? The loop is asked only for what is not known already, so
+ * most reads below LINEARIZABLE touch no other thread. Nothing is locked while a read waits.
+ */
+public final class GroupReads {
+    /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** What a read outside of a session has seen. */
+    static final long NO_SESSION = -1;
+
+    private final int group;
+    private final GroupStateMachine state;
+    private final GroupLifetime tenure;
+    private final ReadLeases proofs;
+    private final CallLimiter admission;
+    private final Mailbox<Request> requests;
+    private final NodeMetrics metrics;
+    private final NodeEnvironment surroundings;
+    private final Supplier<@Nullable MusterException> refusal;
+    private final @Nullable StepObserver observer;
+    private final AtomicLong leaseRenewed = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong levelRenewed = new AtomicLong(Long.MIN_VALUE);
+
+    /**
+     * Reads nothing yet.
+     *
+     * @param refusal why the state cannot be read at all now, null if it can
+     */
+    public GroupReads(
+            GroupContext wiring,
+            ReadLeases proofs,
+            CallLimiter admission,
+            Mailbox<Request> requests,
+            Supplier<@Nullable MusterException> refusal) {
+        this.group = wiring.id();
+        this.state = wiring.state();
+        this.tenure = wiring.tenure();
+        this.metrics = wiring.node().metrics();
+        this.surroundings = wiring.surroundings();
+        this.observer = wiring.surroundings().observer();
+        this.proofs = proofs;
+        this.admission = admission;
+        this.requests = requests;
+        this.refusal = refusal;
+    }
+
+    /** One read, until it has its answer. */
+    private final class Reading<T extends @Nullable Object> {
+        private final Consistency level;
+        private final long deadline;
+        private final long maxNanos;
+        private final long seen;
+        private final Supplier<T> query;
+        // a question that was asked after this read began has been answered
+        private boolean confirmed;
+        // a lease has ended before the answer was there: the quorum decides
+        private boolean outlived;
+        // the present proof ends at a time
+        private boolean ends;
+        private long until;
+
+        Reading(ReadOptions options, long seen, Supplier<T> query) {
+            this.level = options.level();
+            this.deadline = surroundings.nanoTime() + options.timeout().toNanos();
+            this.maxNanos = options.maxStaleness().map(Duration::toNanos).orElse(0L);
+            this.seen = seen;
+            this.query = query;
+            if (level == Consistency.SESSION && seen == NO_SESSION) {
+                throw new IllegalArgumentException("SESSION without a session: read through group.in(session)");
+            }
+        }
+
+        /** Whether the state may be read now. */
+        boolean mayRead() {
+            ends = false;
+            if (confirmed && (level == Consistency.LINEARIZABLE || level == Consistency.LEASE)) {
+                return true;
+            }
+            MusterException closed = refusal.get();
+            if (closed != null && level == Consistency.LOCAL) {
+                throw closed;
+            }
+            return closed == null
+                    && switch (level) {
+                        case LINEARIZABLE -> false;
+                        case LEASE -> leased();
+                        case SESSION -> proofs.known() && caughtUp();
+                        case BOUNDED -> young();
+                        case LOCAL -> true;
+                    };
+        }
+
+        private boolean leased() {
+            ReadLeases.Lease lease = lease();
+            if (lease == null || state.applied() < lease.index()) {
+                return false;
+            }
+            if (lease.renewAt() - surroundings.nanoTime() <= 0) {
+                renew(ReadCall.Need.LEADER, leaseRenewed, lease.until());
+            }
+            ends = true;
+            return true;
+        }
+
+        /** The lease of this node if it holds now. */
+        private ReadLeases.@Nullable Lease lease() {
+            ReadLeases.Lease lease = outlived ? null : proofs.lease();
+            return lease != null && lease.until() - surroundings.nanoTime() > 0 ? lease : null;
+        }
+
+        private boolean caughtUp() {
+            boolean there = state.applied() >= seen;
+            if (!there && confirmed) {
+                // the quorum has told of all that was committed when this read began
+                throw new SessionTokenException("position " + seen + " lies ahead of all that is committed");
+            }
+            return there;
+        }
+
+        private boolean young() {
+            if (!proofs.known()) {
+                return false;
+            }
+            long levelAt = proofs.levelAt();
+            long left = levelAt + maxNanos - surroundings.nanoTime();
+            if (left > 0 && left < maxNanos / 2) {
+                renew(ReadCall.Need.QUORUM, levelRenewed, levelAt);
+            }
+            ends = true;
+            until = levelAt + maxNanos;
+            return left > 0;
+        }
+
+        /** Asks the loop for what is missing. */
+        CallFuture<Boolean> ask(boolean waits) {
+            if (level == Consistency.BOUNDED && confirmed && deadline - surroundings.nanoTime() <= 0) {
+                throw new ReadTimeoutException("no answer of the quorum was young enough");
+            }
+            ReadLeases.Lease lease = level == Consistency.LEASE ? lease() : null;
+            if (lease != null) {
+                return GroupReads.this.ask(ReadCall.Need.INDEX, lease.index(), deadline, waits);
+            }
+            ReadCall.Need need =
+                    switch (level) {
+                        case LEASE -> ReadCall.Need.LEADER;
+                        case SESSION -> proofs.known() ? ReadCall.Need.SEEN : ReadCall.Need.QUORUM;
+                        case LINEARIZABLE, BOUNDED, LOCAL -> ReadCall.Need.QUORUM;
+                    };
+            confirmed = true;
+            return GroupReads.this.ask(need, seen, deadline, waits);
+        }
+
+        T answer() {
+            return state.read(query, deadline - surroundings.nanoTime());
+        }
+
+        /** The clock is compared again when the answer is there (RD4): this thread may have slept since. */
+        boolean stillTrue() {
+            if (ends) {
+                outlived = level == Consistency.LEASE && lease() == null;
+                boolean old = level == Consistency.BOUNDED && until - surroundings.nanoTime() <= 0;
+                if (outlived || old) {
+                    return false;
+                }
+            }
+            if (observer != null && !(confirmed && !ends)) {
+                observer.known(group, level);
+            }
+            metrics.read(level, level == Consistency.LEASE && confirmed);
+            return true;
+        }
+
+        /** What the caller is told when this read fails. */
+        MusterException told(MusterException failure) {
+            metrics.readFailed();
+            boolean late = failure instanceof ReadTimeoutException || failure instanceof NoQuorumException;
+            if (!late || (level != Consistency.SESSION && level != Consistency.BOUNDED)) {
+                return failure;
+            }
+            Duration age = proofs.known() ? Duration.ofNanos(surroundings.nanoTime() - proofs.levelAt()) : null;
+            return new StaleReadException(level + ": " + failure.getMessage(), age, Math.max(0, seen));
+        }
+    }
+
+    /** Lets the next readers find a proof that still holds, without making this one wait; once for each proof. */
+    private void renew(ReadCall.Need need, AtomicLong renewed, long proof) {
+        long last = renewed.get();
+        if (last != proof && renewed.compareAndSet(last, proof)) {
+            long deadline = surroundings.nanoTime() + GRACE.toNanos();
+            requests.offer(new ReadCall(group, need, 0, new CallFuture<>(surroundings), deadline));
+        }
+    }
+
+    /**
+     * Reads and waits for the answer.
+     *
+     * @param seen index that the session has seen, or {@link #NO_SESSION}
+     */
+    <T extends @Nullable Object> T read(ReadOptions options, long seen, Supplier<T> query) {
+        Reading<T> reading = new Reading<>(options, seen, query);
+        while (true) {
+            try {
+                while (!reading.mayRead()) {
+                    await(reading.ask(true), reading.deadline);
+                }
+                T answer = reading.answer();
+                if (reading.stillTrue()) {
+                    return answer;
+                }
+            } catch (MusterException e) {
+                throw reading.told(e);
+            }
+        }
+    }
+
+    /** Waits until all is applied here that is committed now; also where there is no state to read. */
+    void catchUp(Duration timeout) {
+        long deadline = surroundings.nanoTime() + timeout.toNanos();
+        await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, true), deadline);
+    }
+
+    private void await(CallFuture<Boolean> mayRun, long deadline) {
+        try {
+            mayRun.get(deadline - surroundings.nanoTime() + GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw GroupHandle.thrown(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        } catch (TimeoutException e) {
+            throw new ReadTimeoutException("the loop of this node did not answer");
+        } finally {
+            admission.leave(0);
+        }
+    }
+
+    /** Asks the loop; whoever gets the future must leave the door when it is settled. */
+    private CallFuture<Boolean> ask(ReadCall.Need need, long index, long deadline, boolean waits) {
+        MusterException shut = waits ? admission.enter(0, null, deadline) : admission.enter(0, null);
+        if (shut != null) {
+            throw shut;
+        }
+        ReadCall call = new ReadCall(group, need, index, new CallFuture<>(surroundings), deadline);
+        if (requests.offer(call)) {
+            MusterException gone = tenure.gone(null);
+            if (gone != null) {
+                // the loop may not know the group any more
+                call.mayRun.settleFailure(gone);
+            }
+            return call.mayRun;
+        }
+        admission.leave(0);
+        MusterException why = admission.enter(0, null);
+        if (why != null) {
+            throw why;
+        }
+        admission.leave(0);
+        throw new OverloadedException("muster.limits.queue", Duration.ofMillis(100), null);
+    }
+
+    /** Reads without waiting on this thread; the query runs apart from it. */
+    <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, long seen, Supplier<T> query) {
+        return later(new Reading<>(options, seen, query));
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> later(Reading<T> reading) {
+        CompletableFuture<Boolean> turn;
+        try {
+            if (reading.mayRead()) {
+                CallFuture<Boolean> now = new CallFuture<>(surroundings);
+                now.settle(true);
+                turn = now;
+            } else {
+                turn = reading.ask(false)
+                        .whenComplete((may, failure) -> admission.leave(0))
+                        .thenApply(may -> reading.mayRead());
+            }
+        } catch (MusterException e) {
+            return CompletableFuture.failedFuture(reading.told(e));
+        }
+        return turn.exceptionally(failure -> {
+                    Throwable cause = causeOf(failure);
+                    throw new CompletionException(cause instanceof MusterException ours ? reading.told(ours) : cause);
+                })
+                .thenCompose(may -> run(reading, may));
+    }
+
+    /** What a stage that came before has failed with. */
+    private static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> run(Reading<T> reading, boolean may) {
+        if (may) {
+            try {
+                T answer = reading.answer();
+                if (reading.stillTrue()) {
+                    return CompletableFuture.completedFuture(answer);
+                }
+            } catch (MusterException e) {
+                return CompletableFuture.failedFuture(reading.told(e));
+            }
+        }
+        return later(reading);
+    }
+
+    /** Completes when this node has applied an index. */
+    CompletableFuture<Long> whenApplied(long index, Duration timeout) {
+        long deadline = surroundings.nanoTime() + timeout.toNanos();
+        CallFuture<Boolean> applied;
+        try {
+            applied = ask(ReadCall.Need.INDEX, index, deadline, false);
+        } catch (MusterException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return applied.whenComplete((done, failure) -> admission.leave(0)).handle((done, failure) -> {
+            if (failure == null) {
+                return state.applied();
+            }
+            Throwable cause = causeOf(failure);
+            throw new CompletionException(
+                    cause instanceof ReadTimeoutException late
+                            ? new StaleReadException(String.valueOf(late.getMessage()), null, index)
+                            : cause);
+        });
+    }
+}

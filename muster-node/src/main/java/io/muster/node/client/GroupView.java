@@ -1,0 +1,42 @@
+package io.muster.node.client;
+
+import io.muster.Member;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link Watches} look at: each answer is as of now. Any number of threads. */
+public interface GroupView {
+    /** Id of the leader, null if none is known that must have a quorum. */
+    default @Nullable String leader() {
+        return null;
+    }
+
+    /** Term that this node leads, confirmed by its quorum; else 0. */
+    default long leadingTerm() {
+        return 0;
+    }
+
+    /** Why this node is not ready, null if it is. */
+    @Nullable
+    String reason();
+
+    /** Whether a node is a member and in contact. */
+    default boolean reached(long member) {
+        return false;
+    }
+
+    /** Members that this node is in contact with, itself included. */
+    default List<Member> members() {
+        return List.of();
+    }
+
+    /** Highest index known to be committed. */
+    default long committed() {
+        return 0;
+    }
+
+    /** Highest index applied. */
+    default long applied() {
+        return 0;
+    }
+}

@@ -1,0 +1,66 @@
+package io.muster.node.client;
+
+import io.muster.Member;
+import io.muster.node.call.CallFuture;
+import io.muster.node.env.NodeEnvironment;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Waits for a number of members. Apart from other conditions since there is code of a caller in it, which may take its
+ * time or throw: so the loop only says when to look again, and a virtual thread looks.
+ */
+final class MemberWatch implements Watches.Watch<List<Member>> {
+    private final Predicate<? super Member> wanted;
+    private final IntPredicate enough;
+    private final NodeEnvironment surroundings;
+    private final CallFuture<List<Member>> future;
+    private final AtomicBoolean asking = new AtomicBoolean();
+
+    /**
+     * Nobody was asked yet.
+     *
+     * @param wanted which members count
+     * @param enough whether so many are what is waited for
+     */
+    MemberWatch(Predicate<? super Member> wanted, IntPredicate enough, NodeEnvironment surroundings) {
+        this.wanted = wanted;
+        this.enough = enough;
+        this.surroundings = surroundings;
+        this.future = new CallFuture<>(surroundings);
+    }
+
+    @Override
+    public CallFuture<List<Member>> future() {
+        return future;
+    }
+
+    @Override
+    public boolean over(GroupView now) {
+        if (future.isDone()) {
+            return true;
+        }
+        if (asking.compareAndSet(false, true)) {
+            surroundings.run("muster-condition", () -> {
+                ask(now);
+                asking.set(false);
+            });
+        }
+        return false;
+    }
+
+    /** Looks at the members, on a thread that the caller may hold up. */
+    void ask(GroupView now) {
+        try {
+            List<Member> found = now.members().stream().filter(wanted).toList();
+            if (enough.test(found.size())) {
+                future.complete(found);
+            }
+        } catch (Throwable e) {
+            // also an Error: it is the caller's, and whoever waits must hear of it
+            future.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.muster.node.client;
+
+import io.muster.Member;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.loop.GroupDriver;
+import io.muster.node.state.GroupStateMachine;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One group of a node that has its cluster. */
+public record RunningGroupView(
+        GroupDriver driver, GroupStateMachine state, StatusView view, NodeEnvironment surroundings)
+        implements GroupView {
+    @Override
+    public @Nullable String leader() {
+        return view.leader(driver.snapshot(), surroundings.nanoTime());
+    }
+
+    @Override
+    public long leadingTerm() {
+        return view.leadingTerm(driver.snapshot(), surroundings.nanoTime());
+    }
+
+    @Override
+    public @Nullable String reason() {
+        return view.reason(driver.snapshot(), state, surroundings.nanoTime());
+    }
+
+    @Override
+    public boolean reached(long member) {
+        return view.reached(driver.snapshot(), member);
+    }
+
+    @Override
+    public List<Member> members() {
+        return view.inContact(driver.snapshot(), surroundings.nanoTime());
+    }
+
+    @Override
+    public long committed() {
+        return Math.max(driver.snapshot().status().commit(), state.applied());
+    }
+
+    @Override
+    public long applied() {
+        return state.applied();
+    }
+}

@@ -1,0 +1,167 @@
+package io.muster.node.client;
+
+import io.muster.ClusterStatus;
+import io.muster.CommandId;
+import io.muster.CommandResult;
+import io.muster.Group;
+import io.muster.WriteOptions;
+import io.muster.apply.TypedStateMachine;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.read.ClientSession;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionToken;
+import io.muster.read.SessionTokenException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A group as one client sees it: notes in the client's session how far each of its calls has seen. */
+final class SessionGroup implements Group, AsyncReads {
+    private static final UUID UNKNOWN = new UUID(0, 0);
+
+    private final GroupHandle group;
+    private final GroupReads reads;
+    private final GroupStateMachine state;
+    private final Supplier<UUID> cluster;
+    private final ClientSession session;
+
+    SessionGroup(
+            GroupHandle group,
+            GroupReads reads,
+            GroupStateMachine state,
+            Supplier<UUID> cluster,
+            ClientSession session) {
+        this.group = group;
+        this.reads = reads;
+        this.state = state;
+        this.cluster = cluster;
+        this.session = session;
+        seen();
+    }
+
+    /**
+     * How far the client has seen; the position of another cluster says nothing here. A node that joins learns only
+     * later which cluster this is: the session itself refuses to go on in another one then.
+     */
+    private long seen() {
+        SessionToken token = session.token(name()).orElse(null);
+        UUID ours = cluster.get();
+        if (token != null && !token.cluster().equals(ours) && group.mayHaveHadNamesake()) {
+            // a position in a group that was deleted says nothing of this one
+            session.forget(token);
+            return 0;
+        }
+        if (token != null && !token.cluster().equals(ours) && !ours.equals(UNKNOWN)) {
+            throw new SessionTokenException("it is of cluster " + token.cluster() + ", and this is cluster " + ours);
+        }
+        return token == null ? 0 : token.index();
+    }
+
+    private void saw(long index) {
+        if (index > session.index(name())) {
+            session.saw(new SessionToken(cluster.get(), name(), index));
+        }
+    }
+
+    private CommandResult noted(CommandResult result) {
+        saw(result.index());
+        return result;
+    }
+
+    @Override
+    public String name() {
+        return group.name();
+    }
+
+    @Override
+    public CommandId newCommand() {
+        return group.newCommand();
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options) {
+        return group.submit(command, options).thenApply(this::noted);
+    }
+
+    @Override
+    public CommandResult call(byte[] command, WriteOptions options) {
+        return noted(group.call(command, options));
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
+    public <R extends @Nullable Object> R write(Object command, Duration timeout) {
+        TypedStateMachine typed = group.typed();
+        return typed.result(call(typed.encode(command), WriteOptions.of(timeout)));
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals")
+    public <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout) {
+        TypedStateMachine typed = group.typed();
+        return submit(typed.encode(command), WriteOptions.of(timeout)).thenApply(typed::result);
+    }
+
+    /** One read and where it read: whoever holds the shared lock sees an index that does not move. */
+    private final class Noting<T extends @Nullable Object> implements Supplier<T> {
+        private final Supplier<T> query;
+        private volatile long index;
+
+        Noting(Supplier<T> query) {
+            this.query = query;
+        }
+
+        @Override
+        public T get() {
+            index = state.applied();
+            return query.get();
+        }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
+        Noting<T> noting = new Noting<>(query);
+        Optional<SessionToken> brought = session.token(name());
+        try {
+            T answer = reads.read(options, seen(), noting);
+            saw(noting.index);
+            return answer;
+        } catch (SessionTokenException madeUp) {
+            // the next call of this client begins anew instead of failing in the same way
+            brought.ifPresent(session::forget);
+            throw madeUp;
+        }
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
+        Noting<T> noting = new Noting<>(query);
+        return reads.readLater(options, seen(), noting).thenApply(answer -> {
+            saw(noting.index);
+            return answer;
+        });
+    }
+
+    @Override
+    public <S> S machine(Class<S> type) {
+        return group.machine(type);
+    }
+
+    @Override
+    public Group in(ClientSession other) {
+        return group.in(other);
+    }
+
+    @Override
+    public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
+        return group.whenApplied(index, timeout);
+    }
+
+    @Override
+    public ClusterStatus status() {
+        return group.status();
+    }
+}

@@ -1,0 +1,259 @@
+package io.muster.node.client;
+
+import io.muster.CallInterruptedException;
+import io.muster.Conditions;
+import io.muster.Member;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.OverloadedException;
+import io.muster.node.call.CallFuture;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.wire.NodeKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who waits for something to become true of a group. The loop looks at all of them every few ticks, since some
+ * conditions become true by the mere passing of time; so a future that its owner has ended goes then, too. They belong
+ * to the group from before there is a cluster until the node has ended. Any number of threads.
+ */
+public final class Watches implements Conditions {
+    private static final int OPEN_MAX = 10_000;
+
+    private final String group;
+    private final MusterConfig config;
+    private final NodeEnvironment surroundings;
+    private final Queue<Watch<?>> open = new ConcurrentLinkedQueue<>();
+    private final Semaphore places = new Semaphore(OPEN_MAX);
+    private volatile GroupView sight;
+    private volatile @Nullable MusterException closed;
+
+    /** Somebody who waits. */
+    interface Watch<T> {
+        /** What they wait on. */
+        CallFuture<T> future();
+
+        /** Looks again, on the loop; whether nobody waits any more. */
+        boolean over(GroupView now);
+    }
+
+    /** One condition, null as long as it is not met, and who waits for it. */
+    private record Plain<T>(Function<GroupView, @Nullable T> condition, CallFuture<T> future) implements Watch<T> {
+        @Override
+        public boolean over(GroupView now) {
+            if (future.isDone()) {
+                return true;
+            }
+            T met = condition.apply(now);
+            if (met != null) {
+                future.settle(met);
+            }
+            return met != null;
+        }
+    }
+
+    /**
+     * Nobody waits yet.
+     *
+     * @param sight what there is to see before {@link #lookAt}
+     */
+    public Watches(String group, MusterConfig config, NodeEnvironment surroundings, GroupView sight) {
+        this.group = group;
+        this.config = config;
+        this.surroundings = surroundings;
+        this.sight = sight;
+    }
+
+    public void lookAt(GroupView other) {
+        sight = other;
+    }
+
+    /** Tells those whose condition is met, and forgets them and those who have given up. One thread at a time. */
+    public void look() {
+        if (!open.isEmpty()) {
+            GroupView now = sight;
+            open.removeIf(watch -> {
+                boolean over = watch.over(now);
+                if (over) {
+                    places.release();
+                }
+                return over;
+            });
+        }
+    }
+
+    /** The node has ended: whoever waited for that has it, and the others wait in vain. */
+    public void close(MusterException why) {
+        closed = why;
+        look();
+        open.removeIf(
+                watch -> watch.future().settleFailure(why) || watch.future().settled());
+    }
+
+    int open() {
+        return open.size();
+    }
+
+    private <T> CompletableFuture<T> when(Function<GroupView, @Nullable T> condition) {
+        T met = condition.apply(sight);
+        return met == null
+                ? await(new Plain<>(condition, new CallFuture<>(surroundings)))
+                : CompletableFuture.completedFuture(met);
+    }
+
+    private <T> CompletableFuture<T> await(Watch<T> watch) {
+        if (!places.tryAcquire()) {
+            return CompletableFuture.failedFuture(new OverloadedException(
+                    "the list of conditions that are waited for in group " + group, Duration.ofMillis(100), null));
+        }
+        open.add(watch);
+        MusterException why = closed;
+        if (why != null) {
+            // it may have come after the last look
+            close(why);
+        }
+        return watch.future();
+    }
+
+    /**
+     * Waits for a leader.
+     *
+     * @throws NoQuorumException if there is none at the deadline, with the reason
+     */
+    public String awaitLeader(Duration timeout) {
+        CompletableFuture<String> elected = leaderElected();
+        try {
+            return elected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw GroupHandle.thrown(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a leader of group " + group, null);
+        } catch (TimeoutException e) {
+            String reason = sight.reason();
+            throw new NoQuorumException(
+                    "no leader of group " + group + " became known within " + timeout
+                            + (reason == null ? "" : "; " + reason),
+                    config.timing().electionTimeout(),
+                    null);
+        } finally {
+            elected.cancel(false);
+        }
+    }
+
+    @Override
+    public CompletableFuture<String> leaderElected() {
+        return when(GroupView::leader);
+    }
+
+    @Override
+    public CompletableFuture<String> leaderChanged() {
+        String present = sight.leader();
+        return when(now -> {
+            String leader = now.leader();
+            return leader == null || leader.equals(present) ? null : leader;
+        });
+    }
+
+    @Override
+    public CompletableFuture<String> leaderIs(String id) {
+        return when(now -> id.equals(now.leader()) ? id : null);
+    }
+
+    @Override
+    public CompletableFuture<Long> isLeader() {
+        return when(now -> positive(now.leadingTerm()));
+    }
+
+    private static @Nullable Long positive(long term) {
+        return term > 0 ? term : null;
+    }
+
+    @Override
+    public CompletableFuture<String> isFollower() {
+        String self = config.node().id();
+        return when(now -> {
+            String leader = now.leader();
+            return self.equals(leader) ? null : leader;
+        });
+    }
+
+    @Override
+    public CompletableFuture<String> online() {
+        String self = config.node().id();
+        return when(now -> now.reason() == null ? self : null);
+    }
+
+    @Override
+    public CompletableFuture<String> offline() {
+        return when(GroupView::reason);
+    }
+
+    @Override
+    public Contact member(String id) {
+        long key = NodeKey.of(id);
+        return new Contact() {
+            @Override
+            public CompletableFuture<String> online() {
+                return when(now -> now.reached(key) ? id : null);
+            }
+
+            @Override
+            public CompletableFuture<String> offline() {
+                return when(now -> now.reached(key) ? null : id);
+            }
+        };
+    }
+
+    @Override
+    public Count members(Predicate<? super Member> wanted) {
+        Objects.requireNonNull(wanted, "wanted");
+        return new Count() {
+            @Override
+            public CompletableFuture<List<Member>> atLeast(int count) {
+                return members(wanted, found -> found >= count);
+            }
+
+            @Override
+            public CompletableFuture<List<Member>> fewerThan(int count) {
+                if (count < 1) {
+                    throw new IllegalArgumentException("there are never fewer than " + count + " members");
+                }
+                return members(wanted, found -> found < count);
+            }
+        };
+    }
+
+    private CompletableFuture<List<Member>> members(Predicate<? super Member> wanted, IntPredicate met) {
+        MemberWatch watch = new MemberWatch(wanted, met, surroundings);
+        watch.ask(sight);
+        return watch.future().isDone() ? watch.future() : await(watch);
+    }
+
+    @Override
+    public Position committed() {
+        return index -> when(now -> reached(now.committed(), index));
+    }
+
+    @Override
+    public Position applied() {
+        return index -> when(now -> reached(now.applied(), index));
+    }
+
+    private static @Nullable Long reached(long position, long index) {
+        return position >= index ? position : null;
+    }
+}

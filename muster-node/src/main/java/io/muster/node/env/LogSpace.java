@@ -1,0 +1,14 @@
+package io.muster.node.env;
+
+/** What room the log has. */
+public enum LogSpace {
+    /** Enough for everything, as far as is known. */
+    AMPLE,
+    /**
+     * The next segment is near. If the disk has no room for it, what is left of this one is a reserve: for votes, terms
+     * and changes of members, not for commands.
+     */
+    LOW,
+    /** The log stands still until there is room for another segment. */
+    NONE
+}

@@ -1,0 +1,120 @@
+package io.muster.node.env;
+
+import io.muster.Consistency;
+import io.muster.Outcome;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counters of one node, by the names under which they are published. Safe for any number of threads. */
+public final class NodeMetrics {
+    private final LongAdder written = new LongAdder();
+    private final LongAdder definite = new LongAdder();
+    private final LongAdder unknown = new LongAdder();
+    private final EnumMap<Consistency, LongAdder> reads = new EnumMap<>(Consistency.class);
+    private final LongAdder leaseFallbacks = new LongAdder();
+    private final LongAdder readFailures = new LongAdder();
+    private final LongAdder elections = new LongAdder();
+    private final LongAdder leaderChanges = new LongAdder();
+    private final LongAdder batches = new LongAdder();
+    private final LongAdder entries = new LongAdder();
+    private final LongAdder snapshots = new LongAdder();
+    private final LongAdder snapshotBytes = new LongAdder();
+    private final LongAdder snapshotsFailed = new LongAdder();
+    private final LongAdder snapshotsFetched = new LongAdder();
+    private final LongAccumulator pauseMax = new LongAccumulator(Math::max, 0);
+
+    private volatile long diskFree = -1;
+
+    public NodeMetrics() {
+        for (Consistency level : Consistency.values()) {
+            reads.put(level, new LongAdder());
+        }
+    }
+
+    public void written() {
+        written.increment();
+    }
+
+    public void failed(Outcome outcome) {
+        (outcome == Outcome.UNKNOWN ? unknown : definite).increment();
+    }
+
+    /** A read was answered; {@code fellBack} if it wanted a lease and there was none. */
+    public void read(Consistency level, boolean fellBack) {
+        Objects.requireNonNull(reads.get(level)).increment();
+        if (fellBack) {
+            leaseFallbacks.increment();
+        }
+    }
+
+    public void readFailed() {
+        readFailures.increment();
+    }
+
+    public void election() {
+        elections.increment();
+    }
+
+    public void leaderChanged() {
+        leaderChanges.increment();
+    }
+
+    public void applied(int count) {
+        batches.increment();
+        entries.add(count);
+    }
+
+    /** A state was written out, and is durable. */
+    public void snapshotTaken(long bytes) {
+        snapshots.increment();
+        snapshotBytes.add(bytes);
+    }
+
+    public void snapshotFailed() {
+        snapshotsFailed.increment();
+    }
+
+    /** The state of another node is here. */
+    public void snapshotFetched() {
+        snapshotsFetched.increment();
+    }
+
+    /** Commands had to wait for so long while a state was taken hold of. */
+    public void paused(long nanos) {
+        pauseMax.accumulate(nanos);
+    }
+
+    /** The disk below the log has so many bytes left, -1 if nobody knows. */
+    public void diskFree(long bytes) {
+        diskFree = bytes;
+    }
+
+    /** All counters now. */
+    public Map<String, Long> values() {
+        Map<String, Long> values = new TreeMap<>();
+        values.put("muster_raft_proposals_total{outcome=\"applied\"}", written.sum());
+        values.put("muster_raft_proposals_total{outcome=\"definite\"}", definite.sum());
+        values.put("muster_raft_proposals_total{outcome=\"unknown\"}", unknown.sum());
+        values.put("muster_outcome_unknown_total", unknown.sum());
+        reads.forEach((level, count) -> values.put(
+                "muster_read_total{consistency=\"" + level.name().toLowerCase(Locale.ROOT) + "\"}", count.sum()));
+        values.put("muster_read_lease_fallback_total", leaseFallbacks.sum());
+        values.put("muster_read_failures_total", readFailures.sum());
+        values.put("muster_raft_elections_total", elections.sum());
+        values.put("muster_raft_leader_changes_total", leaderChanges.sum());
+        values.put("muster_apply_batches_total", batches.sum());
+        values.put("muster_apply_entries_total", entries.sum());
+        values.put("muster_snapshot_total{outcome=\"taken\"}", snapshots.sum());
+        values.put("muster_snapshot_total{outcome=\"failed\"}", snapshotsFailed.sum());
+        values.put("muster_snapshot_bytes_total", snapshotBytes.sum());
+        values.put("muster_snapshot_installs_total", snapshotsFetched.sum());
+        values.put("muster_snapshot_pause_microseconds_max", pauseMax.get() / 1_000);
+        values.put("muster_disk_free_bytes", diskFree);
+        return values;
+    }
+}

@@ -1,0 +1,79 @@
+package io.muster.node.env;
+
+import io.muster.MusterConfig;
+import io.muster.raft.ElectionTiming;
+import java.time.Duration;
+
+/**
+ * Turns time into the ticks that the core counts in: absolute numbers, so that a loop that was late gives the core the
+ * true time in one tick. Immutable, for any number of threads.
+ */
+public final class TickClock {
+    private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
+    private static final int TICKS_A_HEARTBEAT_MIN = 5;
+
+    /**
+     * How long a voter is bound by the heartbeat of a leader that wants a lease. The same on all members, since a
+     * leader relies on what others do: no configuration may differ here.
+     */
+    public static final Duration BINDING = Duration.ofMillis(250);
+
+    private final long startNanos;
+    private final long tickNanos;
+    private final long electionTicks;
+
+    public TickClock(long startNanos, MusterConfig.Timing timing) {
+        this.startNanos = startNanos;
+        this.tickNanos =
+                Math.max(1, Math.min(TICK_NANOS, timing.heartbeatInterval().toNanos() / TICKS_A_HEARTBEAT_MIN));
+        this.electionTicks = ticks(timing.electionTimeout().toNanos());
+    }
+
+    /** Number of the tick at a time, from 1. */
+    public long tickAt(long nanos) {
+        return Math.max(0, nanos - startNanos) / tickNanos + 1;
+    }
+
+    /** Whether others may have elected somebody between two turns of this node; before the first one is tick 0. */
+    public boolean stoodStill(long before, long next) {
+        return before != 0 && next - before >= electionTicks;
+    }
+
+    /** How long until the next tick begins. */
+    public long untilNext(long nanos) {
+        return tickNanos - Math.max(0, nanos - startNanos) % tickNanos;
+    }
+
+    /** When a tick begins. */
+    public long startOf(long tick) {
+        return startNanos + (tick - 1) * tickNanos;
+    }
+
+    /** How long ago a tick began, in nanoseconds. */
+    public long age(long tick, long nanos) {
+        return Math.max(0, nanos - startNanos - (tick - 1) * tickNanos);
+    }
+
+    public ElectionTiming timing(MusterConfig.Timing timing, int patience) {
+        int election = ticks(timing.electionTimeout().toNanos());
+        int jitter = (int) Math.ceil(election * timing.electionJitter());
+        // a tick more for voters, who may have been told late in a tick, and whole ticks only for the leader
+        long lease = Math.max(0, BINDING.minus(timing.clockDrift()).toNanos()) / tickNanos;
+        return new ElectionTiming(
+                ticks(timing.heartbeatInterval().toNanos()),
+                election,
+                jitter,
+                patience,
+                ticks(BINDING.toNanos()) + 1,
+                (int) lease);
+    }
+
+    /** How long a node has said nothing when it counts as silent, in nanoseconds. */
+    public long silence(MusterConfig.Timing timing) {
+        return timing(timing, 1).silentTicks() * tickNanos;
+    }
+
+    private int ticks(long nanos) {
+        return Math.toIntExact(Math.max(1, (nanos + tickNanos - 1) / tickNanos));
+    }
+}

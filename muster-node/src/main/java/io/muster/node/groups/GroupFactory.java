@@ -1,0 +1,152 @@
+package io.muster.node.groups;
+
+import io.muster.GroupException;
+import io.muster.MusterConfig;
+import io.muster.apply.Envelope;
+import io.muster.apply.ReplicatedState;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.NodeSessions;
+import io.muster.node.client.GroupHandle;
+import io.muster.node.client.GroupReads;
+import io.muster.node.client.RunningGroupView;
+import io.muster.node.client.StatusView;
+import io.muster.node.client.Watches;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.TickClock;
+import io.muster.node.loop.GroupContext;
+import io.muster.node.loop.GroupDriver;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.peer.NodePorts;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.WitnessState;
+import io.muster.node.storage.GroupIds;
+import io.muster.raft.Membership;
+import io.muster.raft.ReplicaConfig;
+import io.muster.raft.ReplicationLimits;
+import io.muster.raft.Restored;
+import io.muster.raft.SnapshotMark;
+import io.muster.spi.CommandHandler;
+import java.util.random.RandomGenerator;
+
+/**
+ * Wires the parts of one group, before the loop starts or on it.
+ *
+ * @param declared how many groups run as long as the node
+ * @param clock ticks
+ * @param admission the door for calls
+ * @param events where events go
+ * @param surroundings clocks and threads
+ * @param random for ids and seeds
+ * @param health where the node is in its life
+ * @param node the node as its groups see it
+ * @param loop owns the replica
+ * @param view what callers see
+ */
+public record GroupFactory(
+        int declared,
+        TickClock clock,
+        CallLimiter admission,
+        EventHub events,
+        NodeEnvironment surroundings,
+        RandomGenerator random,
+        NodeHealth health,
+        NodePorts node,
+        NodeLoop loop,
+        StatusView view) {
+    private static final long ROOM_MIN = 64 << 10;
+
+    /** Configuration in force. */
+    MusterConfig config() {
+        return node.config();
+    }
+
+    /**
+     * Makes a group; whoever asks adds it to the loop.
+     *
+     * @param name name in the API
+     * @param id id in records and frames
+     * @param handler state of the application
+     * @param restored what storage holds of it
+     * @param tenure how long it lasts
+     * @param waiting who waits for something
+     */
+    public LocalGroup make(
+            String name, int id, CommandHandler handler, Restored restored, GroupLifetime tenure, Watches waiting) {
+        // a witness, too, must know which groups there are
+        boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
+        String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
+        GroupStateMachine state = stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler);
+        GroupContext wiring = new GroupContext(
+                id,
+                name,
+                replicaConfig(id),
+                restored,
+                state,
+                new NodeSessions(random),
+                events,
+                node,
+                surroundings,
+                random.nextLong() >>> 2,
+                tenure);
+        GroupDriver driver = new GroupDriver(wiring, loop);
+        SnapshotMark snapshot = restored.snapshot();
+        if (snapshot != null) {
+            // before anything that the replica hands over
+            loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));
+        }
+        GroupReads reads = new GroupReads(wiring, driver.proofs(), admission, loop.requests(), () -> {
+            GroupException gone = tenure.gone(null);
+            return gone != null
+                    ? gone
+                    : health.localReadRefusal(driver.snapshot().recovered());
+        });
+        GroupHandle handle = new GroupHandle(wiring, handler, admission, loop.requests(), reads, () -> {
+            GroupException gone = tenure.gone(null);
+            if (gone != null) {
+                throw gone;
+            }
+            return view.status(name, driver.snapshot(), state, surroundings.nanoTime());
+        });
+        waiting.lookAt(new RunningGroupView(driver, state, view, surroundings));
+        return new LocalGroup(driver, state, handle, waiting);
+    }
+
+    private ReplicaConfig replicaConfig(int group) {
+        ReplicationLimits standard = ReplicationLimits.DEFAULT;
+        long heap = Runtime.getRuntime().maxMemory() / 20;
+        int groups = group < 0 ? config().limits().groups() : declared;
+        ReplicationLimits limits = new ReplicationLimits(
+                standard.appendBytes(),
+                config().replication().maxInflight(),
+                config().replication().maxBytes(),
+                config().limits().inflightBytes(),
+                share(standard.applyBytes(), heap, groups),
+                share(standard.tailBytes(), heap, groups),
+                config().limits().commandSize() + Envelope.OVERHEAD_MAX,
+                config().limits().queue());
+        return new ReplicaConfig(
+                node.self(),
+                group,
+                Membership.NONE,
+                clock.timing(config().timing(), config().leadership().patience()),
+                surroundings.limits(limits),
+                random.nextLong(),
+                config().membership().witness());
+    }
+
+    /**
+     * How many bytes of entries a group may hold in memory, be it the newest ones or those that wait to be applied. All
+     * of a kind share the room, since there may be very many. What does not fit is read back from the disk.
+     *
+     * @param standard as many as one alone would hold
+     * @param room bytes that there are for groups of this kind
+     * @param groups how many of them there are, or can be
+     */
+    public static long share(long standard, long room, int groups) {
+        return Math.min(standard, Math.max(ROOM_MIN, room / groups));
+    }
+}

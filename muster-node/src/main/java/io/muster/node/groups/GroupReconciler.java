@@ -1,0 +1,436 @@
+package io.muster.node.groups;
+
+import io.muster.ClusterEvent;
+import io.muster.Consistency;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.client.Watches;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.env.TickClock;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.node.membership.AdminRequest;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.state.WitnessState;
+import io.muster.node.storage.LogTask;
+import io.muster.node.storage.NodeStorage;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.HardState;
+import io.muster.raft.Input;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.Restored;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Status;
+import io.muster.raft.Write;
+import io.muster.read.ReadOptions;
+import io.muster.spi.CommandHandler;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets those groups run here that the {@link GroupCatalog} lists, and ends the others. It only compares the two, so it
+ * makes no difference whether a change came as an entry, with a snapshot, or while this node was down.
+ *
+ * <p>Nothing begins before this node has heard from a quorum which groups there are: with an old catalogue it could
+ * vote in a group that it has left, and that the others count as ended.
+ */
+@ConfinedTo("loop")
+public final class GroupReconciler {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    /** Most groups that begin together, so that the loop is soon back at its heartbeats. */
+    private static final int BATCH = 64;
+
+    /** One group of the catalogue on this node. */
+    private static final class Tenant {
+        private final String name;
+        private final int id;
+        private final String kind;
+        private final GroupLifetime tenure;
+        /** Null while it is being opened, and if it does not run here. */
+        private @Nullable LocalGroup unit;
+
+        private boolean opened;
+        private boolean ending;
+        private boolean forgotten;
+        /** The newest configuration that was seen here, and its entry. */
+        private EntryId configured;
+
+        private Payload members;
+        /** When the others may hear that this node has left it. */
+        private long reportAt;
+
+        private Tenant(String name, GroupCatalog.Listed entry) {
+            this.name = name;
+            this.id = entry.id();
+            this.kind = entry.kind();
+            this.tenure = new GroupLifetime(name);
+            this.configured = new EntryId(entry.index(), entry.term());
+            this.members = Payload.wrap(entry.members());
+        }
+
+        private void saw(EntryId at, Payload configuration) {
+            configured = at;
+            members = configuration;
+        }
+    }
+
+    /** A group whose data were read, and whose state machine was made; that is null if there is none to be had. */
+    private record Ready(Tenant tenant, @Nullable CommandHandler handler, String problem, Restored restored) {}
+
+    private final GroupFactory maker;
+    private final GroupTable table;
+    private final GroupCatalog catalogue;
+    private final LocalGroup list;
+    private final NodeStorage storage;
+    private final Map<String, Supplier<CommandHandler>> kinds;
+    private final TreeMap<Integer, Tenant> tenants = new TreeMap<>();
+    private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
+    // what storage holds of groups that were not looked for yet
+    private final Set<Integer> stored;
+    private final long patience;
+    private @Nullable CompletableFuture<Boolean> asked;
+    private boolean level;
+    private boolean more;
+    private long seen = -1;
+    private long followAt;
+    private Set<String> astray = Set.of();
+
+    /**
+     * Has looked at nothing yet.
+     *
+     * @param list group of the catalogue
+     */
+    public GroupReconciler(
+            GroupFactory maker,
+            GroupTable table,
+            GroupCatalog catalogue,
+            LocalGroup list,
+            NodeStorage storage,
+            Map<String, Supplier<CommandHandler>> kinds) {
+        this.maker = maker;
+        this.table = table;
+        this.catalogue = catalogue;
+        this.list = list;
+        this.storage = storage;
+        this.kinds = kinds;
+        this.stored = new TreeSet<>(storage.log().groups());
+        stored.addAll(storage.snapshots().groups());
+        stored.removeIf(id -> id >= 0);
+        this.patience = maker.config().timing().electionTimeout().toNanos();
+    }
+
+    /** Called once a tick. */
+    public void tick(long now) {
+        if (!isLevel()) {
+            return;
+        }
+        for (int i = ready.size(); i > 0; i--) {
+            begin(Objects.requireNonNull(ready.poll()));
+        }
+        long version = catalogue.version();
+        if (version != seen || more) {
+            seen = version;
+            compare(now);
+        }
+        List<Tenant> gone = new ArrayList<>();
+        for (Tenant tenant : tenants.values()) {
+            if (tenant.ending && ended(tenant, now)) {
+                gone.add(tenant);
+            }
+        }
+        gone.forEach(tenant -> tenants.remove(tenant.id));
+        if (followAt - now <= 0) {
+            followAt = now + patience;
+            follow();
+        }
+    }
+
+    private boolean isLevel() {
+        CompletableFuture<Boolean> question = asked;
+        if (level) {
+            return true;
+        }
+        if (question == null) {
+            ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(patience));
+            asked = list.handle().readLater(options, () -> true);
+        } else if (question.isDone()) {
+            asked = null;
+            level = !question.isCompletedExceptionally();
+            if (level) {
+                table.known();
+            }
+        }
+        return level;
+    }
+
+    private void compare(long now) {
+        more = false;
+        Set<Integer> listed = new TreeSet<>();
+        List<Tenant> fresh = new ArrayList<>();
+        Map<Integer, String> wanted = new TreeMap<>();
+        for (Map.Entry<String, GroupCatalog.Listed> each : catalogue.groups().entrySet()) {
+            GroupCatalog.Listed entry = each.getValue();
+            listed.add(entry.id());
+            Tenant tenant = tenants.get(entry.id());
+            if (tenant == null && fresh.size() == BATCH) {
+                more = true;
+                continue;
+            }
+            if (tenant == null) {
+                tenant = new Tenant(each.getKey(), entry);
+                tenants.put(entry.id(), tenant);
+                fresh.add(tenant);
+                if (!entry.deleted()) {
+                    wanted.put(entry.id(), entry.kind());
+                }
+            }
+            end(tenant, entry.deleted(), now);
+        }
+        tenants.values().forEach(tenant -> end(tenant, !listed.contains(tenant.id), now));
+        stored.removeAll(listed);
+        stored.forEach(this::forget);
+        stored.clear();
+        if (!fresh.isEmpty()) {
+            maker.surroundings().run("muster-groups", () -> open(fresh, wanted));
+        }
+    }
+
+    private static void end(Tenant tenant, boolean ends, long now) {
+        if (ends && !tenant.ending) {
+            tenant.ending = true;
+            // an earlier life of this node may have bound itself to a leader just before
+            tenant.reportAt = now + TickClock.BINDING.toNanos();
+        }
+    }
+
+    /**
+     * Makes state machines, which is the work of somebody else's code, and then lets the log thread see to the rest.
+     */
+    private void open(List<Tenant> fresh, Map<Integer, String> wanted) {
+        Map<Integer, CommandHandler> handlers = new TreeMap<>();
+        Map<Integer, String> problems = new TreeMap<>();
+        for (Map.Entry<Integer, String> each : wanted.entrySet()) {
+            Supplier<CommandHandler> kind = kinds.get(each.getValue());
+            if (kind == null) {
+                problems.put(each.getKey(), "this build has no kind '" + each.getValue() + "', only " + kinds.keySet());
+                continue;
+            }
+            try {
+                CommandHandler made = kind.get();
+                // here and not on the loop: whatever it throws must end no node
+                long unused = made.digest();
+                handlers.put(each.getKey(), made);
+            } catch (Throwable e) {
+                // whatever it was: the other groups of this batch can begin
+                LOG.log(Level.ERROR, "no state machine of kind '" + each.getValue() + "'", e);
+                problems.put(each.getKey(), "no state machine of kind '" + each.getValue() + "' could be made: " + e);
+            }
+        }
+        maker.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
+            for (Tenant tenant : fresh) {
+                ready.add(new Ready(
+                        tenant,
+                        handlers.get(tenant.id),
+                        problems.getOrDefault(tenant.id, ""),
+                        storage.restored(tenant.id)));
+            }
+        }));
+    }
+
+    /**
+     * The first entry of those groups that are new here, the same bytes on every member that they begin with. Whoever
+     * was none then, or has lost its data since, waits for the leader to bring them.
+     */
+    private List<Write> first(List<Tenant> fresh, Map<Integer, CommandHandler> runs) {
+        List<Write> unit = new ArrayList<>();
+        for (Tenant tenant : fresh) {
+            Restored found = storage.restored(tenant.id);
+            boolean unknown = found.terms().lastIndex() == 0 && found.snapshot() == null;
+            if (runs.containsKey(tenant.id) && unknown && founds(tenant)) {
+                Entry entry = new Entry(1, 1, EntryKind.CONFIG, tenant.members);
+                unit.add(new Write.Append(tenant.id, 1, List.of(entry)));
+                unit.add(new Write.SaveHardState(tenant.id, 2, new HardState(1, 0, 1)));
+            }
+        }
+        return unit;
+    }
+
+    private boolean founds(Tenant tenant) {
+        Membership.Member self =
+                Membership.decode(tenant.members).member(maker.node().self());
+        return self != null
+                && maker.node()
+                        .acquaintances()
+                        .founds(tenant.id, MemberInfo.of(self).data());
+    }
+
+    private void begin(Ready group) {
+        Tenant tenant = group.tenant;
+        boolean taken = table.lasting().containsKey(tenant.name);
+        if (!tenant.ending && !taken && table.all().containsKey(tenant.name)) {
+            // the one that had the name before is about to go
+            ready.add(group);
+            return;
+        }
+        tenant.opened = true;
+        look(tenant, group.restored);
+        if (tenant.ending) {
+            return;
+        }
+        String problem = taken ? "the application brings along another group of that name" : group.problem;
+        CommandHandler handler = group.handler;
+        if (handler == null || taken) {
+            LOG.log(
+                    Level.ERROR,
+                    () -> "MUSTER-0607 group '" + tenant.name + "' does not run here: " + problem
+                            + ". Until it does, or is deleted, it keeps the log of this node from shrinking");
+            table.absent(tenant.name, tenant.id, problem);
+            return;
+        }
+        Watches watches = new Watches(tenant.name, maker.config(), maker.surroundings(), () -> "it begins");
+        LocalGroup unit = maker.make(tenant.name, tenant.id, handler, group.restored, tenant.tenure, watches);
+        tenant.unit = unit;
+        maker.loop().add(unit.driver());
+        table.add(tenant.name, unit);
+        if (maker.health().failure() != null) {
+            // the thread that has failed in this very turn has told only the groups that it found
+            watches.close(maker.health().refusal(null));
+        }
+        Status status = unit.driver().snapshot().status();
+        // a node that is new in the group has no configuration yet, and is told only once that its peers speak
+        PublishedStatus known = status.membership().members().isEmpty()
+                ? list.driver().snapshot()
+                : unit.driver().snapshot();
+        for (Membership.Member member : known.status().membership().members()) {
+            if (maker.node().connected(member.key())) {
+                unit.driver().hear(new Input.PeerReachable(member.key()));
+            }
+            if (maker.view().reached(known, member.key())) {
+                // told to others when it began to speak
+                unit.driver().hear(new Input.PeerSilent(member.key(), false));
+            }
+        }
+        maker.node().membersChanged();
+        maker.events().publish(new ClusterEvent.GroupBegun(tenant.name, status.term(), self(), tenant.kind));
+    }
+
+    private String self() {
+        return maker.config().node().id();
+    }
+
+    private static void look(Tenant tenant, Restored restored) {
+        SnapshotMark snapshot = restored.snapshot();
+        if (!restored.configs().isEmpty()) {
+            Entry newest = restored.configs().getLast();
+            tenant.saw(newest.id(), newest.payload());
+        } else if (snapshot != null) {
+            tenant.saw(snapshot.last(), snapshot.members());
+        }
+    }
+
+    /** Brings the end of a group one step further; true if nothing is left to be done for it. */
+    private boolean ended(Tenant tenant, long now) {
+        LocalGroup unit = tenant.unit;
+        if (!tenant.opened) {
+            return false;
+        }
+        if (unit != null && !tenant.tenure.over()) {
+            // whoever has called until now still finds the group in this turn
+            tenant.tenure.end();
+            return false;
+        }
+        if (unit != null) {
+            stop(tenant, unit);
+            tenant.reportAt = now + TickClock.BINDING.toNanos();
+        }
+        GroupCatalog.Listed entry = catalogue.groups().get(tenant.name);
+        boolean listed = entry != null && entry.id() == tenant.id;
+        if (entry != null && listed && !entry.left().contains(maker.node().self())) {
+            if (tenant.reportAt - now <= 0) {
+                tenant.reportAt = now + patience;
+                report(tenant);
+            }
+            return false;
+        }
+        if (!tenant.forgotten) {
+            // not before the others know which members it had: after a crash these data say so once more
+            tenant.forgotten = true;
+            table.ended(tenant.name, tenant.id);
+            forget(tenant.id);
+        }
+        return !listed;
+    }
+
+    private void report(Tenant tenant) {
+        GroupCatalog.Order order = new GroupCatalog.Left(
+                tenant.name,
+                tenant.id,
+                maker.node().self(),
+                tenant.configured.term(),
+                tenant.configured.index(),
+                tenant.members.toArray());
+        // nobody waits for the answer: what was not heard is told again
+        var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
+    }
+
+    private void stop(Tenant tenant, LocalGroup unit) {
+        Status last = unit.driver().status();
+        tenant.saw(unit.driver().configuration(), last.membership().encode());
+        maker.loop().remove(unit.driver());
+        unit.driver().close(call -> GroupLifetime.deleted(tenant.name, call));
+        table.remove(tenant.name);
+        unit.watches().close(GroupLifetime.deleted(tenant.name, null));
+        tenant.unit = null;
+        maker.node().membersChanged();
+        maker.events().publish(new ClusterEvent.GroupDeleted(tenant.name, last.term(), self()));
+    }
+
+    /** Gives its space back: first in the log, then the snapshots, since a log that begins behind one needs it. */
+    private void forget(int id) {
+        Runnable then = () -> maker.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
+        maker.loop().log().offer(new LogTask.Forget(id, then));
+    }
+
+    /**
+     * Members come and go in all groups at once, but one that is made or has no leader just then misses it. So whoever
+     * leads a group looks now and then whether its members are those of the catalogue, and mends what has lasted.
+     */
+    private void follow() {
+        Status model = list.driver().snapshot().status();
+        if (model.leader() == 0 || model.committed().electorate().joint()) {
+            return;
+        }
+        Set<String> differ = new TreeSet<>();
+        for (Tenant tenant : tenants.values()) {
+            LocalGroup unit = tenant.unit;
+            Status group = unit == null ? null : unit.driver().snapshot().status();
+            if (unit == null || group == null || group.leader() != maker.node().self()) {
+                continue;
+            }
+            AdminRequest motion = AdminRequest.towards(group.membership(), model.committed());
+            if (!motion.changes().isEmpty()) {
+                differ.add(tenant.name);
+                if (astray.contains(tenant.name)) {
+                    unit.driver().steward().ask(motion, refusal -> {});
+                }
+            }
+        }
+        astray = differ;
+    }
+}

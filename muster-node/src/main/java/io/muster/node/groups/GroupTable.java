@@ -1,0 +1,132 @@
+package io.muster.node.groups;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.GroupException;
+import io.muster.NotReadyException;
+import io.muster.node.storage.GroupIds;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of a node by name. Changed by the loop, read by anybody: each change makes another map. */
+public final class GroupTable {
+    /** Why the group with this id cannot run here. */
+    private record Absence(int id, String why) {}
+
+    private final Map<String, LocalGroup> lasting;
+    private final @Nullable GroupCatalog catalogue;
+    private final Set<String> kinds;
+    private volatile Map<String, LocalGroup> all;
+    private volatile Map<String, Absence> absences = Map.of();
+    private volatile boolean known;
+
+    /**
+     * Only what the application brings along.
+     *
+     * @param lasting these groups, in the order of the API
+     * @param catalogue which others there are; null if none can be created
+     * @param kinds what they can be
+     */
+    public GroupTable(Map<String, LocalGroup> lasting, @Nullable GroupCatalog catalogue, Set<String> kinds) {
+        this.lasting = Collections.unmodifiableMap(new LinkedHashMap<>(lasting));
+        this.catalogue = catalogue;
+        this.kinds = kinds;
+        this.all = this.lasting;
+    }
+
+    /** All that run here, the lasting ones first. */
+    public Map<String, LocalGroup> all() {
+        return all;
+    }
+
+    /** Those that run as long as the node. */
+    public Map<String, LocalGroup> lasting() {
+        return lasting;
+    }
+
+    public @Nullable GroupCatalog catalogue() {
+        return catalogue;
+    }
+
+    public Set<String> kinds() {
+        return kinds;
+    }
+
+    /** Names that mean something to the application. */
+    public List<String> names() {
+        return all.keySet().stream()
+                .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
+                .toList();
+    }
+
+    /** Whether it is known that a group cannot run here. */
+    public boolean lacks(String name, int id) {
+        Absence absence = absences.get(name);
+        return absence != null && absence.id == id;
+    }
+
+    /**
+     * A group that runs here.
+     *
+     * @throws IllegalArgumentException if it is none, and never can be
+     * @throws GroupException if it does not exist, or not here
+     * @throws NotReadyException if this node does not know yet which groups there are
+     */
+    public LocalGroup demand(String name) {
+        LocalGroup unit = all.get(name);
+        if (unit != null) {
+            return unit;
+        }
+        if (catalogue == null) {
+            throw new IllegalArgumentException("this node has no group '" + name + "', only " + names());
+        }
+        Absence absence = absences.get(name);
+        if (absence != null) {
+            throw new GroupException(GroupException.Reason.NOT_HERE, name, absence.why, null);
+        }
+        // in this order: only a catalogue that was complete before the look says that there is none
+        boolean complete = known;
+        GroupCatalog.Listed listed = catalogue.groups().get(name);
+        if (!complete || (listed != null && !listed.deleted())) {
+            throw new NotReadyException(Phase.RECOVERING, "group '" + name + "' has not begun on this node", null);
+        }
+        throw new GroupException(GroupException.Reason.GONE, name, "there is none, as far as this node knows", null);
+    }
+
+    /** From now on what the catalogue lacks does not exist. Loop only, as all that follows. */
+    void known() {
+        known = true;
+    }
+
+    void add(String name, LocalGroup unit) {
+        Map<String, LocalGroup> next = new LinkedHashMap<>(all);
+        next.put(name, unit);
+        all = Collections.unmodifiableMap(next);
+    }
+
+    void remove(String name) {
+        Map<String, LocalGroup> next = new LinkedHashMap<>(all);
+        next.remove(name);
+        all = Collections.unmodifiableMap(next);
+    }
+
+    /** Notes why a group cannot run here. */
+    void absent(String name, int id, String why) {
+        Map<String, Absence> next = new TreeMap<>(absences);
+        next.put(name, new Absence(id, why));
+        absences = Collections.unmodifiableMap(next);
+    }
+
+    /** A group that could not run here has ended; there may be another one of its name, of which more is known. */
+    void ended(String name, int id) {
+        if (lacks(name, id)) {
+            Map<String, Absence> next = new TreeMap<>(absences);
+            next.remove(name);
+            absences = Collections.unmodifiableMap(next);
+        }
+    }
+}

@@ -1,0 +1,514 @@
+package io.muster.node.loop;
+
+import io.muster.ClusterEvent;
+import io.muster.CommandId;
+import io.muster.MusterException;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.AppliedCall;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.call.ReadCall;
+import io.muster.node.call.RemoteCall;
+import io.muster.node.call.Request;
+import io.muster.node.call.Waiter;
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.StepObserver;
+import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.IdentityFence;
+import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.membership.MembershipEvents;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.LogTask;
+import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.ForwardedWriteReplies;
+import io.muster.node.write.ProposalBatcher;
+import io.muster.node.write.SessionOpener;
+import io.muster.node.write.WriteRouter;
+import io.muster.raft.Effect;
+import io.muster.raft.Effects;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Input;
+import io.muster.raft.Message;
+import io.muster.raft.Refusal;
+import io.muster.raft.Replica;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import io.muster.raft.Write;
+import io.muster.wire.Call;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives the replica of one group: gives it what happened, and carries out what it asks for. Everything about a group
+ * that the loop owns hangs here, so that a node with many groups has many of these and nothing else changes.
+ */
+@ConfinedTo("loop")
+public final class GroupDriver {
+    private static final int REMOTE_MAX = 65_536;
+    /** With more bytes than this before the state machine the next ones may wait for what comes of them. */
+    private static final long APPLYING_MIN = 1 << 16;
+
+    /** Where effects go. */
+    interface Outlets {
+        /** Writes of this turn, in order. */
+        List<Write> unit();
+
+        /** Reads and writes of the log. */
+        Mailbox<LogTask> log();
+
+        /** Committed entries. */
+        Mailbox<ApplyTask> applier(int group);
+
+        /** Snapshots that others want, or have. */
+        Mailbox<SnapshotTask> courier();
+
+        /** Pieces of a snapshot. */
+        Mailbox<SnapshotTask.Arrived> pieces();
+
+        /** Puts a message on the control lane. */
+        void send(Message message);
+
+        /** Ends this node's part in the cluster. */
+        void halt(String reason);
+
+        /** When a tick begins, in nanoseconds. */
+        long timeOf(long tick);
+
+        /** Time of this turn, in nanoseconds. */
+        long now();
+
+        /** Number of the present tick. */
+        long tick();
+
+        /** This group has a part in the present turn, and wants to finish it. */
+        void busy(GroupDriver group);
+    }
+
+    private final GroupContext wiring;
+    private final Outlets outlets;
+    private final Replica replica;
+    private final Effects effects = new Effects();
+    private final ReplicaSteps steps;
+    private final ProposalBatcher proposals;
+    private final WriteRouter calls;
+    private final ForwardedWriteReplies answers;
+    private final PendingReads reads;
+    private final MembershipCoordinator steward;
+    private final IdentityFence recognition;
+    private final MembershipEvents news;
+    private final ReadLeases proofs = new ReadLeases();
+    private final Consumer<Waiter> lost = this::lost;
+    private final LongUnaryOperator timeOf;
+
+    private long now;
+    private boolean changed = true;
+    private long leader;
+    private long term;
+    // the term that this node leads, and its first entry, 0 if it does not
+    private long ledTerm;
+    private long ledFrom;
+    private boolean acquired;
+    private boolean quorum;
+    private long applying;
+    private final ApplyLag lag = new ApplyLag();
+    private volatile PublishedStatus snapshot;
+    private boolean busy;
+    /** Where it stands in the {@link GroupScheduler}. */
+    int place;
+
+    public GroupDriver(GroupContext wiring, Outlets outlets) {
+        this.wiring = wiring;
+        this.outlets = outlets;
+        this.timeOf = outlets::timeOf;
+        this.replica = new Replica(wiring.config(), wiring.restored());
+        this.proposals = new ProposalBatcher(wiring.surroundings().clock(), this::step);
+        this.steward = new MembershipCoordinator(
+                wiring.id(), wiring.node(), this::step, this::status, proposals::batched, wiring.seed());
+        SessionOpener keeper = new SessionOpener(
+                wiring.id(),
+                wiring.sessions(),
+                wiring.node().config().sessions().timeout(),
+                this::knownCommit,
+                wiring.surroundings());
+        CommandCompatibility versions =
+                new CommandCompatibility(wiring.node(), wiring.state().handler());
+        this.calls = new WriteRouter(wiring.id(), wiring.node(), proposals, keeper, steward, versions, wiring.seed());
+        this.answers = new ForwardedWriteReplies(wiring.id(), wiring.node(), steward, versions);
+        this.reads = new PendingReads(wiring.node(), wiring.seed(), this::step, this::reading, proofs);
+        this.recognition = new IdentityFence(
+                wiring.id(), wiring.node().self(), wiring.node().acquaintances(), replica::members);
+        String self = wiring.node().config().node().id();
+        this.news = new MembershipEvents(wiring.name(), self, replica.status().membership());
+        this.snapshot = new PublishedStatus(replica.status(), 0, false, ApplyLag.Seen.NOTHING, 0, -1);
+        this.steps = new ReplicaSteps(wiring, replica, recognition, effects);
+    }
+
+    /** Also an index that is not here yet, if the leader has told of it. */
+    private long knownCommit() {
+        Status status = status();
+        return Math.max(status.commit(), status.leaderCommit());
+    }
+
+    public int id() {
+        return wiring.id();
+    }
+
+    /** Entry of its newest configuration. */
+    public EntryId configuration() {
+        return replica.configuration();
+    }
+
+    public MembershipCoordinator steward() {
+        return steward;
+    }
+
+    /** A motion from another thread: the group may have been deleted since that one looked, and has no log then. */
+    public void ask(AdminRequest motion, MembershipCoordinator.Answer answer) {
+        MusterException gone = wiring.tenure().gone(null);
+        if (gone == null) {
+            steward.ask(motion, answer);
+        } else {
+            answer.accept(gone);
+        }
+    }
+
+    public PublishedStatus snapshot() {
+        return snapshot;
+    }
+
+    /** What callers may read by. */
+    public ReadLeases proofs() {
+        return proofs;
+    }
+
+    private void begin() {
+        if (!busy) {
+            busy = true;
+            now = outlets.now();
+            outlets.busy(this);
+        }
+    }
+
+    private void step(Input input) {
+        begin();
+        changed = true;
+        steps.take(input, outlets.tick());
+    }
+
+    private void reading(long index) {
+        StepObserver observer = wiring.surroundings().observer();
+        if (observer != null) {
+            observer.reading(wiring.id(), index, wiring.state().applied());
+        }
+    }
+
+    void tick(long tick) {
+        begin();
+        if (tick >= replica.due()) {
+            steps.tick(tick);
+        }
+        changed = true;
+        calls.tick(now);
+        reads.tick(now);
+        steward.tick(snapshot.status(), now);
+    }
+
+    void received(Message message) {
+        // whoever stops has just handed over, and would refuse all writes
+        boolean late = message instanceof Message.TimeoutNow && wiring.node().stopping();
+        if (!late && recognition.hears(message)) {
+            step(new Input.Received(lag.doubted(message, outlets.tick())));
+        }
+    }
+
+    /** News of the node of a peer. */
+    public void hear(Input news) {
+        step(news);
+    }
+
+    /** This node has had no turn since a tick. What it reads first has lain in its sockets for as long. */
+    void stoodStill(long since) {
+        step(new Input.StoodStill(since));
+        if (!status().membership().electorate().isOnly(wiring.node().self())) {
+            lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+            snapshot = snapshot.heardUntil(since);
+        }
+    }
+
+    void callsConnected(long peer) {
+        begin();
+        calls.callsConnected(peer, now);
+        outlets.courier().offer(new SnapshotTask.Connected(peer));
+    }
+
+    void callsDisconnected(long peer) {
+        begin();
+        calls.callsDisconnected(peer, now);
+        steward.disconnected(peer);
+    }
+
+    void handle(Request request) {
+        if (wiring.tenure().over()) {
+            wiring.tenure().refuse(request);
+            return;
+        }
+        begin();
+        switch (request) {
+            case WriteCall call -> calls.arrive(call, now);
+            case ReadCall call -> reads.arrive(call, wiring.state().applied(), status().commit());
+            case Request.Run run -> run.task.run();
+        }
+    }
+
+    void handle(LoopEvent event) {
+        switch (event) {
+            case LoopEvent.Persisted persisted -> step(new Input.Persisted(persisted.sequence));
+            case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
+            case LoopEvent.SnapshotTaken taken -> step(new Input.SnapshotTaken(taken.mark, taken.retain));
+            case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
+            case LoopEvent.Applied applied -> {
+                step(new Input.Applied(applied.index));
+                reads.applied(applied.index);
+                for (AppliedCall settled : applied.settled) {
+                    settle(settled);
+                }
+            }
+        }
+    }
+
+    private void settle(AppliedCall settled) {
+        switch (settled.waiter()) {
+            case WriteCall call -> calls.applied(call, settled.result(), now);
+            case RemoteCall call -> answers.applied(call, settled.result());
+        }
+    }
+
+    /** A call from another node, or the answer to one of ours. */
+    void received(long peer, Call call) {
+        begin();
+        switch (call) {
+            case Call.Reply reply -> {
+                if (!steward.reply(reply)) {
+                    calls.reply(reply, now);
+                }
+            }
+            case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
+            case Call.SnapshotAsk ask -> {
+                // a leader has other things to do, and is asked by name if nobody else has one
+                if (wiring.state().none() || (ask.seeks() && ledTerm != 0)) {
+                    wiring.node().send(peer, Call.SnapshotPiece.gone(ask));
+                } else {
+                    outlets.courier().offer(new SnapshotTask.Asked(peer, ask));
+                }
+            }
+            case Call.SnapshotPiece piece -> outlets.pieces().offer(new SnapshotTask.Arrived(peer, piece));
+            case Call.SnapshotHeld held -> outlets.courier().offer(new SnapshotTask.Held(peer, held));
+        }
+    }
+
+    private void propose(RemoteCall call, Call.Propose propose) {
+        if (propose.entryKind() == EntryKind.CONFIG.code()) {
+            steward.received(call, propose.payload());
+        } else if (ledTerm == 0) {
+            answers.refuse(call, new Refusal.NotLeader(leader));
+        } else if (proposals.waiting() >= REMOTE_MAX) {
+            answers.refuse(call, new Refusal.Overloaded("proposals of the leader"));
+        } else if (!answers.declined(call, propose, now)) {
+            String mistake = proposals.propose(call, propose);
+            if (mistake != null) {
+                answers.reject(call, mistake);
+            }
+        }
+    }
+
+    private void lost(Waiter waiter) {
+        switch (waiter) {
+            case WriteCall call -> calls.lost(call, now);
+            case RemoteCall call -> answers.lost(call);
+        }
+    }
+
+    private void refused(Effect.RefuseProposal effect) {
+        switch (proposals.refused()) {
+            case WriteCall call -> calls.refused(call, effect.refusal(), now);
+            case RemoteCall call -> answers.refuse(call, effect.refusal());
+        }
+    }
+
+    /** Ends a turn: batches what came in it, and carries out everything that the replica asked for. */
+    void finish() {
+        boolean more = true;
+        while (more) {
+            calls.turn(now);
+            proposals.flush();
+            reads.turn(now);
+            // before anything leaves: whoever hears of a commit finds it in every read by lease, and no vote or
+            // transfer leaves a leader that still reads by itself
+            proofs.hold(replica.lease(), wiring.config().timing().leaseTicks(), timeOf);
+            List<Effect> asked = effects.take();
+            for (int i = 0; i < asked.size(); i++) {
+                carryOut(asked.get(i));
+            }
+            more = !asked.isEmpty();
+        }
+        if (changed) {
+            changed = false;
+            publish();
+        }
+        wiring.state().awaited(reads.awaitsState() || applying > APPLYING_MIN);
+        busy = false;
+    }
+
+    /** The first tick that it needs, unless something happens before. */
+    long due() {
+        return calls.waits() || reads.waits() ? steps.given() + 1 : replica.due();
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Write write -> write(write);
+            case Effect.Send send -> {
+                if (recognition.says(send.message())) {
+                    outlets.send(send.message());
+                }
+            }
+            case Effect.Apply apply ->
+                outlets.applier(wiring.id())
+                        .offer(new ApplyTask.Entries(
+                                wiring.id(), wiring.state(), apply.entries(), proposals.taken(apply.entries(), lost)));
+            case Effect.Fetch fetch ->
+                outlets.log()
+                        .offer(new LogTask.Fetch(
+                                wiring.id(), fetch.reader(), fetch.from(), fetch.to(), fetch.maxBytes()));
+            case Effect.Accepted accepted -> proposals.accepted(accepted);
+            case Effect.RefuseProposal refusal -> refused(refusal);
+            case Effect.AnswerRead answer ->
+                reads.answered(answer.read(), answer.index(), wiring.state().applied());
+            case Effect.RefuseRead refusal -> reads.refused(refusal.read(), refusal.refusal(), now);
+            case Effect.Began begun -> steward.began(begun.request());
+            case Effect.RefuseRequest refusal -> steward.refused(refusal.request(), refusal.refusal());
+            case Effect.Distrust distrust -> wiring.node().distrust(distrust.peer());
+            case Effect.FetchSnapshot fetch ->
+                outlets.courier()
+                        .offer(
+                                wiring.state().none()
+                                        ? new SnapshotTask.Head(wiring.id(), fetch.mark())
+                                        : SnapshotTask.Offered.of(fetch, wiring.id(), wiring.node()));
+            case Effect.Restore restore ->
+                outlets.applier(wiring.id()).offer(new ApplyTask.Restore(wiring.id(), wiring.state(), restore.mark()));
+            case Effect.Announce announced -> announced(announced);
+            case Effect.Halt halt -> outlets.halt(halt.reason());
+        }
+    }
+
+    private void write(Write write) {
+        if (ledTerm != 0 && ledFrom == 0 && write instanceof Write.Append append) {
+            ledFrom = append.entries().get(0).index();
+        }
+        outlets.unit().add(write);
+    }
+
+    private void announced(Effect.Announce now) {
+        boolean leads = now.role() == Role.LEADER;
+        if (ledTerm != 0 && (!leads || now.term() != ledTerm)) {
+            proposals.leadershipEnded(lost);
+            if (acquired) {
+                event(new ClusterEvent.LeadershipLost(
+                        wiring.name(), ledTerm, wiring.node().config().node().id()));
+            }
+            ledTerm = 0;
+            acquired = false;
+        }
+        if (leads && ledTerm == 0) {
+            ledTerm = now.term();
+            ledFrom = 0;
+        }
+        if (now.role() == Role.CANDIDATE && now.term() != term) {
+            wiring.node().metrics().election();
+        }
+        boolean other = now.leader() != leader || now.term() != term;
+        leader = now.leader();
+        term = now.term();
+        if (other && leader != 0) {
+            wiring.node().metrics().leaderChanged();
+            String name = wiring.node().nameOf(leader);
+            event(new ClusterEvent.LeaderElected(wiring.name(), term, name == null ? "?" : name));
+            if (steward.hasHandedOver(term)) {
+                event(new ClusterEvent.LeadershipTransferred(wiring.name(), term, name == null ? "?" : name));
+            }
+        }
+        calls.leaderIs(leader, leads, this.now);
+        reads.leaderIs(leader, this.now);
+        steward.leaderIs(leader, leads);
+    }
+
+    private void event(ClusterEvent event) {
+        wiring.events().publish(event);
+    }
+
+    public Status status() {
+        return steps.status();
+    }
+
+    private void publish() {
+        Status status = status();
+        // a witness only keeps the place for somebody with a state
+        if (ledTerm != 0
+                && !acquired
+                && ledFrom != 0
+                && status.commit() >= ledFrom
+                && !wiring.state().none()) {
+            acquired = true;
+            event(new ClusterEvent.LeadershipAcquired(
+                    wiring.name(), ledTerm, wiring.node().config().node().id()));
+        }
+        long applied = wiring.state().applied();
+        boolean current = wiring.state().term() == status.term();
+        lag.heard(status.quorumContact(), status.leaderCommit(), current);
+        ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
+        boolean recovered = applied >= wiring.restored().hardState().commit();
+        applying = status.backlog().applying();
+        List<ClusterEvent> told = news.since(status);
+        if (!told.isEmpty()) {
+            told.forEach(this::event);
+        }
+        if (!status.membership().equals(snapshot.status().membership())) {
+            wiring.node().membersChanged();
+            wiring.node().acquaintances().claims().left(snapshot.status().membership(), status.membership());
+        }
+        // of a silent group the last proof is yet to come; if it is not silent any more, there was one until now
+        long contact = Math.max(Math.min(snapshot.quorumContact(), steps.given()), status.quorumContact());
+        snapshot = new PublishedStatus(status, acquired ? ledTerm : 0, recovered, behind, proposals.waiting(), contact);
+    }
+
+    /** Tells whether there is a leader with a quorum, when that has changed. */
+    public void quorum(boolean has) {
+        if (has != quorum) {
+            quorum = has;
+            if (!has) {
+                lag.away(Math.min(snapshot.quorumContact(), steps.given()));
+            }
+            String self = wiring.node().config().node().id();
+            event(
+                    has
+                            ? new ClusterEvent.QuorumRegained(wiring.name(), term, self)
+                            : new ClusterEvent.QuorumLost(wiring.name(), term, self));
+        }
+    }
+
+    /** Ends all calls and reads of this node. */
+    public void close(Function<@Nullable CommandId, MusterException> why) {
+        if (acquired) {
+            acquired = false;
+            event(new ClusterEvent.LeadershipLost(
+                    wiring.name(), ledTerm, wiring.node().config().node().id()));
+        }
+        calls.close(why);
+        reads.close(why.apply(null));
+    }
+}

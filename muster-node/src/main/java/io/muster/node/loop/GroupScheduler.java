@@ -1,0 +1,109 @@
+package io.muster.node.loop;
+
+import io.muster.duty.ConfinedTo;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of a node, and which of them have anything to do: a turn of the loop costs what happens in it, not how
+ * many groups there are. A group gets a tick when one is due, and now and then although none is, since some of what
+ * hangs on it looks after itself without hurry.
+ */
+@ConfinedTo("loop")
+final class GroupScheduler {
+    /** Within so many ticks each group gets one in any case. */
+    private static final int ROUND = 300;
+
+    // in the order of their ids: a search boxes no id as a map would
+    private GroupDriver[] groups = new GroupDriver[0];
+    // the first tick that each of them needs, beside each other: all are compared in every tick
+    private long[] due = new long[0];
+    private List<GroupDriver> busy = new ArrayList<>();
+    private List<GroupDriver> finishing = new ArrayList<>();
+    private int next;
+
+    void add(GroupDriver group) {
+        groups = Arrays.copyOf(groups, groups.length + 1);
+        groups[groups.length - 1] = group;
+        Arrays.sort(groups, Comparator.comparingInt(GroupDriver::id));
+        place();
+    }
+
+    /** Not while the turn is being ended. */
+    void remove(GroupDriver group) {
+        groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);
+        busy.remove(group);
+        next = 0;
+        place();
+    }
+
+    /** All get the next tick, since it is not known any more what each of them needs. */
+    private void place() {
+        due = new long[groups.length];
+        for (int i = 0; i < groups.length; i++) {
+            groups[i].place = i;
+        }
+    }
+
+    @Nullable
+    GroupDriver find(int id) {
+        int low = 0;
+        int high = groups.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int there = groups[middle].id();
+            if (there == id) {
+                return groups[middle];
+            }
+            if (there < id) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return null;
+    }
+
+    void forEach(Consumer<GroupDriver> what) {
+        for (GroupDriver group : groups) {
+            what.accept(group);
+        }
+    }
+
+    /** Gives a tick to whoever needs it, and to some whose turn it is. */
+    void tick(long tick) {
+        int turns = 1 + groups.length / ROUND;
+        for (int i = 0; i < groups.length; i++) {
+            int after = i - next;
+            if (due[i] <= tick || (after < 0 ? after + groups.length : after) < turns) {
+                groups[i].tick(tick);
+            }
+        }
+        next = groups.length == 0 ? 0 : (next + turns) % groups.length;
+    }
+
+    /** This group has something to finish at the end of the turn. */
+    void busy(GroupDriver group) {
+        busy.add(group);
+    }
+
+    /** Ends the turn for all that had a part in it; tells the highest term among them. */
+    long finish() {
+        long term = 0;
+        List<GroupDriver> all = busy;
+        busy = finishing;
+        finishing = all;
+        for (int i = 0; i < all.size(); i++) {
+            GroupDriver group = all.get(i);
+            group.finish();
+            due[group.place] = group.due();
+            term = Math.max(term, group.snapshot().status().term());
+        }
+        all.clear();
+        return term;
+    }
+}

@@ -1,0 +1,369 @@
+package io.muster.node.loop;
+
+import io.muster.CommandId;
+import io.muster.MusterException;
+import io.muster.duty.Bell;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Duty;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.call.ReadCall;
+import io.muster.node.call.Request;
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.TickClock;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.snapshots.SnapshotWorker;
+import io.muster.node.state.ApplierPool;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.LogTask;
+import io.muster.raft.Input;
+import io.muster.raft.Message;
+import io.muster.raft.Write;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one thread that owns the sockets and all Raft state. A turn: read what came, give it to the replicas together
+ * with what the log thread, the applier and the callers left, then carry out everything that was asked for, with one
+ * unit for the log and the messages of all groups together. It blocks in one place only, in {@link Transport#poll}.
+ */
+@ConfinedTo("loop")
+public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Outlets {
+    private static final int EVENTS = 1 << 20;
+    private static final int RUNS = 64;
+    private static final int HELD_MAX = 1 << 12;
+
+    /** What the transport delivered, kept until the tick of this turn was given. */
+    private sealed interface Arrival {
+        /** Who it comes from, or whom it is about. */
+        long peer();
+
+        record Said(Message message) implements Arrival {
+            @Override
+            public long peer() {
+                return message.from();
+            }
+        }
+
+        record Called(long peer, Call call) implements Arrival {}
+
+        record Up(long peer) implements Arrival {}
+
+        record Down(long peer, DisconnectReason reason) implements Arrival {}
+
+        record CallsUp(long peer) implements Arrival {}
+
+        record CallsDown(long peer) implements Arrival {}
+    }
+
+    /** What the life cycle sees of the loop. */
+    public interface Life {
+        /** Called once a tick, on the loop. */
+        void ticked(long nowNanos);
+
+        /** Whether the word of a peer may count: what is known of it is durable. */
+        boolean mayCount(long peer);
+
+        /** An address without a name got one. */
+        void identified(PeerAddress address, Hello who);
+
+        /** A replica found a broken invariant. */
+        void halt(String reason);
+
+        /** Why a call is refused that left nothing behind. */
+        MusterException closing(@Nullable CommandId id);
+    }
+
+    private final Transport transport;
+    private final TickClock clock;
+    private final Life life;
+    private final Bell bell = new Bell();
+    private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, bell);
+    private final Mailbox<Request> requests;
+    private final GroupScheduler groups = new GroupScheduler();
+    // made once: a loop that turns for each frame would make them anew each time
+    private final Consumer<LoopEvent> onEvent = this::handle;
+    private final Consumer<Request> onRequest = this::handle;
+    private List<Arrival> arrived = new ArrayList<>();
+    // of peers that have just introduced themselves
+    private List<Arrival> held = new ArrayList<>();
+    private List<Write> unit = new ArrayList<>();
+    private Mailbox<LogTask> log;
+    private ApplierPool appliers = ApplierPool.NONE;
+    private Mailbox<SnapshotTask> courier;
+    private Mailbox<SnapshotTask.Arrived> pieces;
+    private long tick;
+    private long now;
+    private long term;
+
+    public NodeLoop(Transport transport, TickClock clock, Life life, int calls) {
+        this.transport = transport;
+        this.clock = clock;
+        this.life = life;
+        this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, bell);
+        this.log = new Mailbox<>(LogTask.class, 1, bell);
+        this.courier = new Mailbox<>(SnapshotTask.class, 1, bell);
+        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 1, bell);
+        bell.wakeBy(transport::wakeup);
+    }
+
+    /** Connects the threads that work for the loop; before it starts. */
+    public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker carrier) {
+        courier = carrier.tasks();
+        pieces = carrier.pieces();
+        log = logTasks;
+        appliers = applying;
+    }
+
+    /** Adds a group; before the loop starts, or on it. */
+    public void add(GroupDriver group) {
+        groups.add(group);
+    }
+
+    /** Lets go of a group, on the loop. */
+    public void remove(GroupDriver group) {
+        groups.remove(group);
+    }
+
+    public Bell bell() {
+        return bell;
+    }
+
+    public Mailbox<LoopEvent> events() {
+        return events;
+    }
+
+    public Mailbox<Request> requests() {
+        return requests;
+    }
+
+    @Override
+    public String name() {
+        return "muster-loop";
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+        // what is handled now had come before this turn was given its time: a heartbeat that is taken for older than it
+        // is would free a voter too early, and a question that is taken for older could be answered by a lease that is
+        // over (RD4)
+        now = nowNanos;
+        tick(nowNanos);
+        arrivals();
+        events.drain(onEvent);
+        requests.drain(onRequest);
+        long highest = groups.finish();
+        if (highest > term) {
+            term = highest;
+            transport.ownTerm(term);
+        }
+        if (!unit.isEmpty()) {
+            List<Write> full = unit;
+            unit = new ArrayList<>();
+            // the way through a follower is the longer one: its bytes leave first
+            transport.flush();
+            if (!log.offer(new LogTask.Unit(full))) {
+                halt("the log thread takes no more writes");
+            }
+        }
+        // what has come meanwhile is found by the poll that follows
+        return 0;
+    }
+
+    private void arrivals() {
+        if (!held.isEmpty()) {
+            held.addAll(arrived);
+            arrived.clear();
+            List<Arrival> all = held;
+            held = arrived;
+            arrived = all;
+        }
+        for (int i = 0; i < arrived.size(); i++) {
+            Arrival arrival = arrived.get(i);
+            if (life.mayCount(arrival.peer())) {
+                handle(arrival);
+            } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.Said)) {
+                // a message may be lost, news of a connection may not
+                held.add(arrival);
+            }
+        }
+        arrived.clear();
+    }
+
+    private void tick(long nowNanos) {
+        long next = clock.tickAt(nowNanos);
+        if (next != tick) {
+            long before = tick;
+            tick = next;
+            if (clock.stoodStill(before, next)) {
+                groups.forEach(group -> group.stoodStill(before));
+            }
+            life.ticked(nowNanos);
+            groups.tick(tick);
+        }
+    }
+
+    private void handle(Arrival arrival) {
+        switch (arrival) {
+            case Arrival.Said(Message message) -> {
+                GroupDriver group = groups.find(message.group());
+                if (group != null) {
+                    group.received(message);
+                }
+            }
+            case Arrival.Called(long peer, Call call) -> {
+                GroupDriver group = groups.find(call.group());
+                if (group != null) {
+                    group.received(peer, call);
+                }
+            }
+            case Arrival.Up(long peer) -> groups.forEach(group -> group.hear(new Input.PeerReachable(peer)));
+            case Arrival.Down(long peer, DisconnectReason reason) -> {
+                // a connection that a newer one replaces proves that the peer lives
+                if (reason != DisconnectReason.REPLACED) {
+                    groups.forEach(group -> group.hear(new Input.PeerUnreachable(peer)));
+                }
+            }
+            case Arrival.CallsUp(long peer) -> groups.forEach(group -> group.callsConnected(peer));
+            case Arrival.CallsDown(long peer) -> groups.forEach(group -> group.callsDisconnected(peer));
+        }
+    }
+
+    private void handle(LoopEvent event) {
+        GroupDriver group = groups.find(event.group);
+        if (group != null) {
+            group.handle(event);
+        }
+    }
+
+    private void handle(Request request) {
+        GroupDriver group = groups.find(request.group);
+        if (request instanceof Request.Run run) {
+            run.task.run();
+        } else if (group != null) {
+            group.handle(request);
+        }
+    }
+
+    @Override
+    public void idle(long nowNanos) {
+        bell.sleep();
+        boolean nothing = events.isEmpty() && requests.isEmpty();
+        transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
+        bell.awake();
+    }
+
+    /** Ends every call, then the connections: the peers see that at once. */
+    @Override
+    public void close() {
+        events.close(event -> {});
+        groups.forEach(group -> group.close(life::closing));
+        requests.close(this::refuse);
+        transport.close();
+    }
+
+    private void refuse(Request request) {
+        switch (request) {
+            case WriteCall call -> call.fail(life.closing(call.id));
+            case ReadCall call -> call.mayRun.settleFailure(life.closing(null));
+            case Request.Run run -> {}
+        }
+    }
+
+    @Override
+    public void onMessage(Message message) {
+        arrived.add(new Arrival.Said(message));
+    }
+
+    @Override
+    public void onCall(long peer, Call call) {
+        arrived.add(new Arrival.Called(peer, call));
+    }
+
+    @Override
+    public void onConnected(long peer) {
+        arrived.add(new Arrival.Up(peer));
+    }
+
+    @Override
+    public void onDisconnected(long peer, DisconnectReason reason) {
+        arrived.add(new Arrival.Down(peer, reason));
+    }
+
+    @Override
+    public void onCallsConnected(long peer) {
+        arrived.add(new Arrival.CallsUp(peer));
+    }
+
+    @Override
+    public void onCallsDisconnected(long peer, DisconnectReason reason) {
+        arrived.add(new Arrival.CallsDown(peer));
+    }
+
+    @Override
+    public void onIdentified(PeerAddress address, Hello who) {
+        life.identified(address, who);
+    }
+
+    @Override
+    public List<Write> unit() {
+        return unit;
+    }
+
+    @Override
+    public Mailbox<LogTask> log() {
+        return log;
+    }
+
+    @Override
+    public Mailbox<ApplyTask> applier(int group) {
+        return appliers.tasks(group);
+    }
+
+    @Override
+    public Mailbox<SnapshotTask> courier() {
+        return courier;
+    }
+
+    @Override
+    public Mailbox<SnapshotTask.Arrived> pieces() {
+        return pieces;
+    }
+
+    @Override
+    public void send(Message message) {
+        transport.send(message);
+    }
+
+    @Override
+    public long timeOf(long at) {
+        return clock.startOf(at);
+    }
+
+    @Override
+    public long now() {
+        return now;
+    }
+
+    @Override
+    public long tick() {
+        return tick;
+    }
+
+    @Override
+    public void busy(GroupDriver group) {
+        groups.busy(group);
+    }
+
+    @Override
+    public void halt(String reason) {
+        life.halt(reason);
+    }
+}

@@ -1,0 +1,277 @@
+package io.muster.node.loop;
+
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.ReadTimeoutException;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.call.ReadCall;
+import io.muster.node.call.RefusalMapper;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.Input;
+import io.muster.raft.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads that have to wait. All that wait for the quorum when a turn of the loop ends share one question; those who come
+ * while it is under way share the next one. A question that got no answer is asked again under a new number, since an
+ * old number might still be confirmed by an answer that was under way before the read came. Reads that are content with
+ * the word of a leader ask a question of their own, which costs less.
+ *
+ * <p>When the index is known and applied here, the caller runs its query itself, under the shared lock.
+ */
+@ConfinedTo("loop")
+final class PendingReads {
+    private static final long PATIENCE_NANOS_MIN = Duration.ofMillis(50).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** Reads whose index is known and not applied yet; {@code asked} is null if nobody was asked for it. */
+    private record Confirmed(long index, @Nullable Long asked, List<ReadCall> calls) {}
+
+    private final NodePorts node;
+    private final Consumer<Input> replica;
+    private final LongConsumer admitted;
+    private final ReadLeases proofs;
+    private final Duration election;
+    private final long patience;
+    private final Lane quorum;
+    private final Lane leader;
+    private final PriorityQueue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));
+    private boolean leaderKnown;
+
+    /**
+     * Nobody reads yet.
+     *
+     * @param seed start of the ids, other than in any earlier life of this node
+     * @param replica takes the questions
+     * @param admitted told the index of reads right before they may run
+     * @param proofs where to tell what the answers prove
+     */
+    PendingReads(NodePorts node, long seed, Consumer<Input> replica, LongConsumer admitted, ReadLeases proofs) {
+        this.node = node;
+        this.replica = replica;
+        this.admitted = admitted;
+        this.proofs = proofs;
+        this.election = node.config().timing().electionTimeout();
+        this.patience = Math.max(
+                PATIENCE_NANOS_MIN, node.config().timing().heartbeatInterval().toNanos());
+        this.quorum = new Lane(seed & ~1L, false);
+        this.leader = new Lane(seed | 1L, true);
+    }
+
+    /** Reads that share their questions; the lowest bit of an id tells its lane. */
+    private final class Lane {
+        private final boolean byLease;
+        private List<ReadCall> fresh = new ArrayList<>();
+        private List<ReadCall> asking = new ArrayList<>();
+        // all ids of this lane from firstId to lastId are of the round that is under way, if there is one
+        private long firstId;
+        private long lastId;
+        private long askedAt;
+        private long askAgainAt;
+
+        Lane(long seed, boolean byLease) {
+            this.lastId = seed;
+            this.byLease = byLease;
+        }
+
+        boolean waits() {
+            return !fresh.isEmpty() || !asking.isEmpty();
+        }
+
+        void turn(long now) {
+            if (!asking.isEmpty()) {
+                if (askAgainAt - now <= 0) {
+                    ask(now);
+                }
+            } else if (!fresh.isEmpty()) {
+                asking = fresh;
+                fresh = new ArrayList<>();
+                firstId = lastId + 2;
+                askedAt = now;
+                ask(now);
+            }
+        }
+
+        private void ask(long now) {
+            askAgainAt = now + patience;
+            lastId += 2;
+            replica.accept(new Input.ReadAsked(lastId, byLease));
+        }
+
+        void answered(long id, long index, long applied) {
+            if (asking.isEmpty() || id < firstId || id > lastId) {
+                return;
+            }
+            Confirmed next = new Confirmed(index, askedAt, asking);
+            asking = new ArrayList<>();
+            if (index <= applied) {
+                admit(next);
+            } else {
+                confirmed.add(next);
+            }
+        }
+
+        void refused(long id, Refusal refusal, long now) {
+            if (asking.isEmpty() || id != lastId) {
+                return;
+            }
+            MusterException reason = RefusalMapper.of(refusal, null, node::nameOf, election);
+            for (ReadCall call : asking) {
+                call.refusal = reason;
+            }
+            askAgainAt = now + PAUSE_NANOS;
+        }
+
+        void tick(long now) {
+            fresh = expire(fresh, now, "no round of the quorum has begun");
+            asking = expire(asking, now, "the quorum has not confirmed it");
+        }
+    }
+
+    /**
+     * Somebody reads who has to wait, as far as he knows.
+     *
+     * @param applied what is applied here
+     * @param committed what this node knows to be committed
+     */
+    void arrive(ReadCall call, long applied, long committed) {
+        switch (call.need) {
+            case QUORUM -> quorum.fresh.add(call);
+            case LEADER -> leader.fresh.add(call);
+            case SEEN -> {
+                if (call.index <= committed) {
+                    await(call, applied);
+                } else {
+                    quorum.fresh.add(call);
+                }
+            }
+            case INDEX -> await(call, applied);
+        }
+    }
+
+    private void await(ReadCall call, long applied) {
+        if (call.index <= applied) {
+            call.mayRun.settle(true);
+        } else {
+            confirmed.add(new Confirmed(call.index, null, List.of(call)));
+        }
+    }
+
+    /** The end of a turn: starts the next round if none is under way, or asks again. */
+    void turn(long now) {
+        quorum.turn(now);
+        leader.turn(now);
+    }
+
+    /** Whether anybody waits, and time matters. */
+    boolean waits() {
+        return quorum.waits() || leader.waits() || !confirmed.isEmpty();
+    }
+
+    private Lane laneOf(long id) {
+        return (id & 1) == 0 ? quorum : leader;
+    }
+
+    /** A question was answered. */
+    void answered(long id, long index, long applied) {
+        laneOf(id).answered(id, index, applied);
+    }
+
+    void refused(long id, Refusal refusal, long now) {
+        laneOf(id).refused(id, refusal, now);
+    }
+
+    /** Everything up to here is applied on this node. */
+    void applied(long index) {
+        for (Confirmed next = confirmed.peek(); next != null && next.index <= index; next = confirmed.peek()) {
+            admit(confirmed.remove());
+        }
+    }
+
+    /** Whether reads run as soon as more is applied. */
+    boolean awaitsState() {
+        return !confirmed.isEmpty();
+    }
+
+    private void admit(Confirmed next) {
+        if (next.asked != null) {
+            proofs.levelWith(next.asked);
+            admitted.accept(next.index);
+        }
+        for (ReadCall call : next.calls) {
+            call.mayRun.settle(true);
+        }
+    }
+
+    /** The leader changed: what the old one was asked will not be answered. */
+    void leaderIs(long key, long now) {
+        leaderKnown = key != 0;
+        if (leaderKnown) {
+            quorum.askAgainAt = now;
+            leader.askAgainAt = now;
+        }
+    }
+
+    void tick(long now) {
+        quorum.tick(now);
+        leader.tick(now);
+        if (!confirmed.isEmpty()) {
+            List<Confirmed> all = new ArrayList<>(confirmed);
+            confirmed.clear();
+            for (Confirmed next : all) {
+                List<ReadCall> left = expire(next.calls, now, "this node has not applied index " + next.index);
+                if (!left.isEmpty()) {
+                    confirmed.add(new Confirmed(next.index, next.asked, left));
+                }
+            }
+        }
+    }
+
+    private List<ReadCall> expire(List<ReadCall> calls, long now, String waitsFor) {
+        if (calls.isEmpty()) {
+            return calls;
+        }
+        List<ReadCall> kept = new ArrayList<>(calls.size());
+        for (ReadCall call : calls) {
+            if (call.deadline - now <= 0) {
+                call.mayRun.settleFailure(failure(call, waitsFor));
+            } else {
+                kept.add(call);
+            }
+        }
+        return kept;
+    }
+
+    private MusterException failure(ReadCall call, String waitsFor) {
+        @Nullable MusterException refusal = call.refusal;
+        if (refusal instanceof NoQuorumException) {
+            return refusal;
+        }
+        return leaderKnown || call.need == ReadCall.Need.INDEX
+                ? new ReadTimeoutException(waitsFor)
+                : new NoQuorumException("no leader is known", election, null);
+    }
+
+    /** Refuses all. */
+    void close(MusterException failure) {
+        List<ReadCall> all = new ArrayList<>();
+        for (Lane lane : List.of(quorum, leader)) {
+            all.addAll(lane.fresh);
+            all.addAll(lane.asking);
+            lane.fresh.clear();
+            lane.asking.clear();
+        }
+        confirmed.forEach(next -> all.addAll(next.calls));
+        confirmed.clear();
+        for (ReadCall call : all) {
+            call.mayRun.settleFailure(failure);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.muster.node.loop;
+
+import io.muster.raft.Status;
+
+/**
+ * What the loop publishes about a group, for everybody to read.
+ *
+ * @param status the replica's own view
+ * @param leadingTerm term that this node leads, with an entry of it committed; 0 if it does not
+ * @param recovered whether everything is applied that was known to be committed before the last stop
+ * @param lag how far the state is behind the leader's commits
+ * @param proposals entries that this node proposed as leader and that are not applied yet
+ * @param quorumContact tick of the last proof that a leader of any term has a quorum; negative if there was none
+ */
+public record PublishedStatus(
+        Status status, long leadingTerm, boolean recovered, ApplyLag.Seen lag, int proposals, long quorumContact) {
+    /** The same of a node that has heard nobody after a tick, whatever the silence of its group had promised. */
+    PublishedStatus heardUntil(long tick) {
+        return new PublishedStatus(status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick));
+    }
+}

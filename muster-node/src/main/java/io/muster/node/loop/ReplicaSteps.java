@@ -1,0 +1,103 @@
+package io.muster.node.loop;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.StepObserver;
+import io.muster.node.membership.IdentityFence;
+import io.muster.raft.Effects;
+import io.muster.raft.Input;
+import io.muster.raft.Replica;
+import io.muster.raft.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of the replica of one group. Before anything that happens it is told what it has to know for that: whether
+ * its configuration still means this node, and what time it is. A {@link StepObserver} sees each of them.
+ */
+@ConfinedTo("loop")
+final class ReplicaSteps {
+    private final int group;
+    private final Replica replica;
+    private final IdentityFence recognition;
+    private final Effects effects;
+    private final @Nullable StepObserver observer;
+    // after the latest step; null if nobody has asked since
+    private @Nullable Status status;
+    // the newest tick that the replica was given
+    private long given;
+    private boolean begun;
+
+    /**
+     * Has taken none yet.
+     *
+     * @param effects get what the replica asks for
+     */
+    ReplicaSteps(GroupContext wiring, Replica replica, IdentityFence recognition, Effects effects) {
+        this.group = wiring.id();
+        this.replica = replica;
+        this.recognition = recognition;
+        this.effects = effects;
+        this.observer = wiring.surroundings().observer();
+        if (observer != null) {
+            observer.created(wiring.config(), replica.status());
+        }
+    }
+
+    /** Something has happened in a tick. */
+    void take(Input input, long tick) {
+        if (begun && input instanceof Input.StoodStill) {
+            // before the time that has passed meanwhile, in which a silent leader would take all others for heard
+            give(input);
+            tick(tick);
+        } else {
+            tick(tick);
+            give(input);
+        }
+    }
+
+    /** A tick has come; it is given once. */
+    void tick(long tick) {
+        if (given != tick) {
+            given = tick;
+            give(new Input.Tick(tick));
+        }
+    }
+
+    private void give(Input input) {
+        // the first step is a tick, which makes log and snapshot agree
+        Input news = begun ? recognition.takeDisowned() : null;
+        begun = true;
+        if (news != null) {
+            step(news);
+        }
+        step(input);
+    }
+
+    private void step(Input input) {
+        if (observer == null) {
+            replica.step(input, effects);
+            status = null;
+            return;
+        }
+        observer.stepping(group, input);
+        int before = effects.waiting();
+        replica.step(input, effects);
+        Status after = replica.status();
+        status = after;
+        observer.stepped(group, input, effects.since(before), after);
+    }
+
+    /** The newest tick that the replica knows of. */
+    long given() {
+        return given;
+    }
+
+    /** The replica after its latest step. */
+    Status status() {
+        Status known = status;
+        if (known == null) {
+            known = replica.status();
+            status = known;
+        }
+        return known;
+    }
+}

@@ -1,0 +1,234 @@
+package io.muster.node.membership;
+
+import io.muster.MemberChange;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.node.peer.MemberInfo;
+import io.muster.raft.Membership;
+import io.muster.raft.Membership.Standing;
+import io.muster.raft.Payload;
+import io.muster.wire.NodeKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What somebody asks the leader of a group for: other members, or another leader. It says what shall be and not what to
+ * do, so that it may be asked any number of times. On the wire a MessagePack map {@code {members: [[id, kind, address],
+ * ..]}} or {@code {leader: key}}; unknown keys are skipped.
+ *
+ * @param changes what shall become of which node; empty to ask for another leader
+ * @param leader node key of the next leader, 0 for whoever is best prepared
+ */
+public record AdminRequest(List<MemberChange> changes, long leader) {
+    private static final int CHANGES_MAX = Membership.MEMBERS_MAX;
+
+    public AdminRequest {
+        changes = List.copyOf(changes);
+    }
+
+    public static AdminRequest members(List<MemberChange> changes) {
+        if (changes.isEmpty()) {
+            throw new IllegalArgumentException("no change was asked for");
+        }
+        return new AdminRequest(changes, 0);
+    }
+
+    public static AdminRequest leader(long key) {
+        return new AdminRequest(List.of(), key);
+    }
+
+    /**
+     * Lets a group have the members of another one, and lets those vote who vote there or shall do so.
+     *
+     * @param group whose members change
+     * @param model whose members it shall have
+     * @return without changes if that is so
+     */
+    public static AdminRequest towards(Membership group, Membership model) {
+        List<MemberChange> changes = new ArrayList<>();
+        for (Membership.Member member : model.members()) {
+            MemberInfo profile = MemberInfo.of(member);
+            Membership.Member present = group.member(member.key());
+            boolean votes = votes(member);
+            boolean lacks = present == null || (votes && !votes(present));
+            if (lacks && present != null) {
+                changes.add(MemberChange.promote(profile.id()));
+            } else if (lacks && !profile.address().isEmpty()) {
+                MemberChange.Kind kind = votes ? MemberChange.Kind.ADD : MemberChange.Kind.ADD_LEARNER;
+                changes.add(new MemberChange(profile.id(), kind, profile.address()));
+            } else if (present != null && !votes && votes(present)) {
+                changes.add(MemberChange.demote(profile.id()));
+            }
+        }
+        for (Membership.Member member : group.members()) {
+            if (member.standing() != Standing.GONE && model.member(member.key()) == null) {
+                changes.add(MemberChange.remove(MemberInfo.of(member).id()));
+            }
+        }
+        return new AdminRequest(changes, 0);
+    }
+
+    private static boolean votes(Membership.Member member) {
+        return member.standing() == Standing.VOTER || MemberInfo.of(member).rises();
+    }
+
+    /**
+     * What is left to be done.
+     *
+     * @param group its members now
+     * @param completed what is known of a member by now; founders say nothing but their ids in the log
+     * @param mayLead whether a node may lead, as far as that is known
+     * @return empty if all is as asked, or will be when the change that is under way has ended
+     * @throws IllegalArgumentException if it cannot be done, with the reason
+     */
+    List<Membership.Change> against(
+            Membership group, BiFunction<Long, MemberInfo, MemberInfo> completed, LongPredicate mayLead) {
+        List<Membership.Change> open = new ArrayList<>();
+        for (MemberChange change : changes) {
+            long key = NodeKey.of(change.id());
+            Membership.Member member = group.member(key);
+            MemberInfo known = member == null ? MemberInfo.of(change.id()) : MemberInfo.of(member);
+            if (!known.id().equals(change.id())) {
+                throw new IllegalArgumentException("node id '" + change.id() + "' has the same key as member '"
+                        + known.id() + "'; give it another id");
+            }
+            Standing present = member == null ? Standing.GONE : member.standing();
+            Standing next = next(change, present);
+            MemberInfo profile = profile(change, present, known);
+            if (next != present || !profile.equals(known)) {
+                open.add(new Membership.Change(key, next, next == Standing.GONE ? null : profile.encode()));
+            }
+        }
+        Map<Long, MemberInfo> voters = voters(group, open, completed);
+        if (!open.isEmpty() && !voters.isEmpty()) {
+            demandState(voters.values());
+            if (voters.keySet().stream().noneMatch(mayLead::test)) {
+                throw new IllegalArgumentException("nobody could lead any more: " + ids(voters.values())
+                        + " never do, by their muster.leadership.preference");
+            }
+        }
+        return open;
+    }
+
+    /** Who votes when these changes are made. */
+    private static Map<Long, MemberInfo> voters(
+            Membership group, List<Membership.Change> open, BiFunction<Long, MemberInfo, MemberInfo> completed) {
+        Map<Long, MemberInfo> voters = new TreeMap<>();
+        for (Membership.Member member : group.members()) {
+            if (member.standing() == Standing.VOTER && open.stream().noneMatch(each -> each.key() == member.key())) {
+                voters.put(member.key(), completed.apply(member.key(), MemberInfo.of(member)));
+            }
+        }
+        for (Membership.Change change : open) {
+            if (change.standing() == Standing.VOTER && change.about() != null) {
+                MemberInfo profile = MemberInfo.decode(change.about().toArray());
+                voters.put(change.key(), completed.apply(change.key(), profile));
+            }
+        }
+        return voters;
+    }
+
+    private static List<String> ids(Collection<MemberInfo> voters) {
+        return voters.stream().map(MemberInfo::id).sorted().toList();
+    }
+
+    /** Witnesses alone would go on for ever, and nobody could say what the log has come to. */
+    private static void demandState(Collection<MemberInfo> voters) {
+        if (voters.stream().allMatch(MemberInfo::witness)) {
+            throw new IllegalArgumentException("no voter with a state would be left");
+        }
+        // whoever has told its address has told as well whether it is a witness
+        if (voters.stream().allMatch(voter -> voter.witness() || voter.address().isEmpty())) {
+            throw new IllegalArgumentException("it is not known yet whether a voter with a state would be left: "
+                    + ids(voters)
+                    + " have not spoken with this leader since it was started. Ask again soon");
+        }
+    }
+
+    private static Standing next(MemberChange change, Standing present) {
+        if (present == Standing.GONE
+                && (change.kind() == MemberChange.Kind.PROMOTE || change.kind() == MemberChange.Kind.DEMOTE)) {
+            throw new IllegalArgumentException("node '" + change.id() + "' is no member: add it first");
+        }
+        return switch (change.kind()) {
+            case ADD, ADD_LEARNER -> present == Standing.GONE ? Standing.LEARNER : present;
+            case PROMOTE -> Standing.VOTER;
+            case DEMOTE -> Standing.LEARNER;
+            case REMOVE -> Standing.GONE;
+        };
+    }
+
+    private static MemberInfo profile(MemberChange change, Standing present, MemberInfo known) {
+        MemberInfo found = change.address().isEmpty() ? known : known.at(change.address());
+        return switch (change.kind()) {
+            // whoever is a member stays what it is
+            case ADD, ADD_LEARNER ->
+                present == Standing.GONE ? found.rising(change.kind() == MemberChange.Kind.ADD) : found;
+            case PROMOTE, DEMOTE -> found.rising(false);
+            case REMOVE -> known;
+        };
+    }
+
+    Payload encode() {
+        Packer packer = new Packer(64);
+        packer.map(1);
+        if (changes.isEmpty()) {
+            packer.string("leader");
+            packer.integer(leader);
+        } else {
+            packer.string("members");
+            packer.array(changes.size());
+            for (MemberChange change : changes) {
+                packer.array(3);
+                packer.string(change.id());
+                packer.string(change.kind().name());
+                packer.string(change.address());
+                packer.end();
+            }
+            packer.end();
+        }
+        packer.end();
+        return Payload.wrap(packer.toByteArray());
+    }
+
+    /** Null if the bytes are no motion that this build understands. */
+    static @Nullable AdminRequest decode(byte[] bytes) {
+        try {
+            Unpacker in = new Unpacker(bytes);
+            AdminRequest found = null;
+            for (int keys = in.map(); keys > 0; keys--) {
+                switch (in.string()) {
+                    case "leader" -> found = leader(in.integer());
+                    case "members" -> found = members(changes(in));
+                    default -> in.skip();
+                }
+            }
+            in.end();
+            in.finish();
+            return found;
+        } catch (MalformedValueException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static List<MemberChange> changes(Unpacker in) {
+        int count = in.array();
+        List<MemberChange> changes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            if (in.array() != 3 || count > CHANGES_MAX) {
+                throw new IllegalArgumentException("no list of changes");
+            }
+            changes.add(new MemberChange(in.string(), MemberChange.Kind.valueOf(in.string()), in.string()));
+            in.end();
+        }
+        in.end();
+        return changes;
+    }
+}

@@ -1,0 +1,91 @@
+package io.muster.node.membership;
+
+import io.muster.MusterConfig;
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Status;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.function.LongToIntFunction;
+
+/**
+ * Finds a voter that shall lead rather than this node, by preference and priority. It has no hurry: the same voter must
+ * have been in contact and close to the end of the log at each of several looks, one every election timeout. From one
+ * look to the next it must have stored all that the log held before: one whose disk is full is close to the end as long
+ * as little is written, and would be given the leadership in vain. Each handover makes the next one wait twice as long,
+ * so that a node which never leads for long does not take the leadership from the others again and again; an hour later
+ * that is forgotten.
+ */
+@ConfinedTo("loop")
+final class LeaderPriority {
+    static final int LOOKS = 5;
+    static final int LOOKS_MAX = LOOKS << 7;
+    private static final long FORGET_NANOS = Duration.ofHours(1).toNanos();
+
+    private final int own;
+    private final LongToIntFunction eagerness;
+    private final long pause;
+    private boolean looked;
+    private long lookAt;
+    private long term;
+    private long candidate;
+    // where the log ended at the last look
+    private long ended;
+    // looks in a row that have found this candidate, and how many are needed
+    private int found;
+    private int needed = LOOKS;
+    private long handedOverAt;
+
+    /**
+     * Has not looked yet.
+     *
+     * @param eagerness how much a peer wants to lead, as {@link MusterConfig.Leadership#eagerness()}; 0 while there is
+     *     no contact
+     */
+    LeaderPriority(MusterConfig config, LongToIntFunction eagerness) {
+        this.own = config.leadership().eagerness();
+        this.eagerness = eagerness;
+        this.pause = config.timing().electionTimeout().toNanos();
+    }
+
+    /**
+     * Who is to take over now.
+     *
+     * @param seen a leader as it was lately
+     * @return node key, 0 if nobody is
+     */
+    long due(Status seen, long now) {
+        if (looked && lookAt - now > 0) {
+            return 0;
+        }
+        looked = true;
+        lookAt = now + pause;
+        long preferred = preferred(seen);
+        boolean same = preferred == candidate && seen.term() == term;
+        candidate = preferred;
+        term = seen.term();
+        ended = seen.last();
+        found = preferred == 0 ? 0 : same ? found + 1 : 1;
+        if (needed > LOOKS && now - handedOverAt > FORGET_NANOS) {
+            needed = LOOKS;
+        }
+        if (found < needed) {
+            return 0;
+        }
+        found = 0;
+        needed = Math.min(2 * needed, LOOKS_MAX);
+        handedOverAt = now;
+        return preferred;
+    }
+
+    private long preferred(Status seen) {
+        return seen.peers().stream()
+                .filter(peer -> eagerness.applyAsInt(peer.peer()) > own)
+                .filter(peer -> seen.membership().electorate().voters().contains(peer.peer()))
+                .filter(peer -> peer.match() >= ended && Autopilot.holdsLog(seen, peer))
+                // by its key if several are equal: always the same one
+                .max(Comparator.comparingInt((Status.PeerStatus peer) -> eagerness.applyAsInt(peer.peer()))
+                        .thenComparingLong(Status.PeerStatus::peer))
+                .map(Status.PeerStatus::peer)
+                .orElse(0L);
+    }
+}

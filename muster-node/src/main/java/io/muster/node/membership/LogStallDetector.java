@@ -1,0 +1,25 @@
+package io.muster.node.membership;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Status;
+
+/** Notices a log that has something to write and does not get on: a disk that hangs tells nobody that it does. */
+@ConfinedTo("loop")
+final class LogStallDetector {
+    private long durable = -1;
+    private long since;
+
+    /**
+     * How long nothing has become durable although something waits for it.
+     *
+     * @param seen the replica as it was lately
+     * @return nanoseconds
+     */
+    long lasts(Status seen, long now) {
+        if (seen.durable() != durable || seen.durable() >= seen.last()) {
+            durable = seen.durable();
+            since = now;
+        }
+        return now - since;
+    }
+}

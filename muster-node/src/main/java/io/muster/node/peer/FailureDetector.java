@@ -1,0 +1,118 @@
+package io.muster.node.peer;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.transport.Transport;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When each other member was last heard, whoever leads: judged by the connections of this node, since connections speak
+ * also when no group has anything to say. Written by the loop, read by anybody.
+ */
+public final class FailureDetector {
+    /** Told by the loop when a peer comes and goes. */
+    public interface Listener {
+        /** In contact, for the first time or again. */
+        void joined(long peer);
+
+        /** Silent, or its connection broke. */
+        void suspected(long peer);
+
+        /** What groups without calls go by. At first all are silent. */
+        void silent(long peer, boolean is);
+    }
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** What is known of one peer. */
+    private static final class Contact {
+        private volatile long heard = NEVER;
+        private volatile boolean up;
+    }
+
+    private final long self;
+    private final long silenceMax;
+    private final Listener listener;
+    private volatile Map<Long, Contact> peers = Map.of();
+
+    /**
+     * Nobody was heard yet.
+     *
+     * @param self key of this node, which is always in contact with itself
+     * @param silenceMax nanoseconds of silence after which a peer counts as out of reach
+     */
+    public FailureDetector(long self, long silenceMax, Listener listener) {
+        this.self = self;
+        this.silenceMax = silenceMax;
+        this.listener = listener;
+    }
+
+    /** Looks after these members from now on. */
+    @ConfinedTo("loop")
+    public void follow(Collection<Long> members) {
+        Map<Long, Contact> next = new LinkedHashMap<>();
+        for (long key : members) {
+            if (key != self) {
+                Contact known = peers.get(key);
+                next.put(key, known == null ? new Contact() : known);
+            }
+        }
+        peers.forEach((key, peer) -> {
+            if (peer.up && !next.containsKey(key)) {
+                listener.silent(key, true);
+            }
+        });
+        peers = next;
+    }
+
+    /** Asks the transport. */
+    @ConfinedTo("loop")
+    public void tick(Transport transport, long now) {
+        peers.forEach((key, peer) -> {
+            boolean alive = false;
+            if (transport.connected(key)) {
+                long silence = transport.silenceNanos(key);
+                peer.heard = now - silence;
+                alive = silence < silenceMax;
+            }
+            if (peer.up != alive) {
+                peer.up = alive;
+                listener.silent(key, !alive);
+                if (alive) {
+                    listener.joined(key);
+                } else {
+                    listener.suspected(key);
+                }
+            }
+        });
+    }
+
+    /** Whether a peer was heard lately. */
+    public boolean alive(long key) {
+        Contact peer = peers.get(key);
+        return key == self || (peer != null && peer.up);
+    }
+
+    /** Age of the last sign of life in milliseconds, -1 if there was none. */
+    public long ageMillis(long key, long now) {
+        @Nullable Contact peer = peers.get(key);
+        long last = peer == null ? NEVER : peer.heard;
+        return last == NEVER ? -1 : Math.max(0, now - last) / 1_000_000;
+    }
+
+    /** How many of these nodes this one is in contact with, itself included if it is among them. */
+    public int reached(Collection<Long> keys) {
+        int count = 0;
+        for (long key : keys) {
+            count += alive(key) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** How many members this node is in contact with, itself included. */
+    public int reached() {
+        return 1 + reached(peers.keySet());
+    }
+}

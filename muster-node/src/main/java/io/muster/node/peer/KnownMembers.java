@@ -1,0 +1,66 @@
+package io.muster.node.peer;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Membership;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who is a member of any group of this node, by the newest configuration of each, committed or not. It gives names and
+ * addresses; who votes about what is the business of each group alone.
+ *
+ * <p>Changed by the loop, read by anybody.
+ */
+public final class KnownMembers {
+    private volatile Map<Long, MemberInfo> members = Map.of();
+    private boolean outdated = true;
+
+    /** A group has another configuration than before. */
+    @ConfinedTo("loop")
+    void outdated() {
+        outdated = true;
+    }
+
+    /** Whether it is time to {@link #follow}. */
+    @ConfinedTo("loop")
+    public boolean isOutdated() {
+        return outdated;
+    }
+
+    /** Takes over the newest configurations of all groups. */
+    @ConfinedTo("loop")
+    public void follow(Collection<Membership> groups) {
+        TreeMap<String, Long> order = new TreeMap<>();
+        Map<Long, MemberInfo> found = new TreeMap<>();
+        for (Membership group : groups) {
+            for (Membership.Member member : group.members()) {
+                MemberInfo profile = MemberInfo.of(member);
+                MemberInfo other = found.get(member.key());
+                // the groups change one after the other: one that knows an address is further than one that does not
+                if (other == null || other.address().isEmpty()) {
+                    found.put(member.key(), profile);
+                }
+                order.put(profile.id(), member.key());
+            }
+        }
+        Map<Long, MemberInfo> sorted = new LinkedHashMap<>();
+        order.values().forEach(key -> sorted.put(key, found.getOrDefault(key, MemberInfo.of("?"))));
+        members = Collections.unmodifiableMap(sorted);
+        outdated = false;
+    }
+
+    /** All members by their keys, in the order of their ids; empty if this node was not taken in yet. */
+    public Map<Long, MemberInfo> members() {
+        return members;
+    }
+
+    /** Id of a member, null if it is none. */
+    public @Nullable String nameOf(long key) {
+        MemberInfo profile = members.get(key);
+        return profile == null ? null : profile.id();
+    }
+}

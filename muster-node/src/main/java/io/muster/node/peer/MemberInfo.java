@@ -1,0 +1,126 @@
+package io.muster.node.peer;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a configuration in the log says of a member besides its key and its vote. A MessagePack map of {@code id},
+ * {@code at}, {@code data}, {@code rises} and {@code witness}; all but the id are left out while not known or not so,
+ * unknown keys are skipped.
+ *
+ * @param id id of the node
+ * @param address {@code host:port} that others dial, empty if not known
+ * @param data id of the data directory that counts as this member, 0 if whichever it showed first
+ * @param rises whether it shall vote as soon as it holds the log
+ * @param witness whether it keeps the log without the state
+ */
+public record MemberInfo(String id, String address, long data, boolean rises, boolean witness) {
+    /** A node with a state. */
+    public MemberInfo(String id, String address, long data, boolean rises) {
+        this(id, address, data, rises, false);
+    }
+
+    /** All that founders know of each other before they have talked. */
+    public static MemberInfo of(String id) {
+        return new MemberInfo(id, "", 0, false);
+    }
+
+    /** The profile of a member. */
+    public static MemberInfo of(Membership.Member member) {
+        return member.about().size() == 0
+                ? of("#" + Long.toHexString(member.key()))
+                : decode(member.about().toArray());
+    }
+
+    /** The members of a group as people call them, with what they are if that is not simply a voter. */
+    public static List<String> names(Membership group) {
+        return group.members().stream()
+                .map(member -> {
+                    io.muster.Member.Role role = roleOf(member);
+                    return of(member).id
+                            + (role == io.muster.Member.Role.VOTER
+                                    ? ""
+                                    : " (" + role.name().toLowerCase(Locale.ROOT) + ")");
+                })
+                .sorted()
+                .toList();
+    }
+
+    /** What a member may do in its group, by its standing there and its profile. */
+    public static io.muster.Member.Role roleOf(Membership.Member member) {
+        return switch (member.standing()) {
+            case VOTER -> of(member).witness ? io.muster.Member.Role.WITNESS : io.muster.Member.Role.VOTER;
+            case LEARNER -> io.muster.Member.Role.LEARNER;
+            case GONE -> io.muster.Member.Role.LEAVING;
+        };
+    }
+
+    public MemberInfo at(String newAddress) {
+        return new MemberInfo(id, newAddress, data, rises, witness);
+    }
+
+    public MemberInfo withData(long newData) {
+        return new MemberInfo(id, address, newData, rises, witness);
+    }
+
+    public MemberInfo rising(boolean wanted) {
+        return new MemberInfo(id, address, data, wanted, witness);
+    }
+
+    public MemberInfo witness(boolean is) {
+        return new MemberInfo(id, address, data, rises, is);
+    }
+
+    public Payload encode() {
+        Packer packer = new Packer(64);
+        packer.map(1 + (address.isEmpty() ? 0 : 1) + (data == 0 ? 0 : 1) + (rises ? 1 : 0) + (witness ? 1 : 0));
+        packer.string("id");
+        packer.string(id);
+        if (!address.isEmpty()) {
+            packer.string("at");
+            packer.string(address);
+        }
+        if (data != 0) {
+            packer.string("data");
+            packer.integer(data);
+        }
+        if (rises) {
+            packer.string("rises");
+            packer.bool(true);
+        }
+        if (witness) {
+            packer.string("witness");
+            packer.bool(true);
+        }
+        packer.end();
+        return Payload.wrap(packer.toByteArray());
+    }
+
+    /**
+     * Reads what {@link #encode} has written, or a later version of it.
+     *
+     * @throws MalformedValueException if it is none
+     */
+    public static MemberInfo decode(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
+        MemberInfo found = of("?");
+        int keys = in.map();
+        for (int i = 0; i < keys; i++) {
+            switch (in.string()) {
+                case "id" -> found = new MemberInfo(in.string(), found.address, found.data, found.rises, found.witness);
+                case "at" -> found = found.at(in.string());
+                case "data" -> found = found.withData(in.integer());
+                case "rises" -> found = found.rising(in.bool());
+                case "witness" -> found = found.witness(in.bool());
+                default -> in.skip();
+            }
+        }
+        in.end();
+        return found;
+    }
+}

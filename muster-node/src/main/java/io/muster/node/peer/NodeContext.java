@@ -1,0 +1,121 @@
+package io.muster.node.peer;
+
+import io.muster.CommandId;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeMetrics;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.ClusterId;
+import io.muster.wire.NodeKey;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The node as its groups see it. */
+public final class NodeContext implements NodePorts {
+    /** Which part of the last segment may be on its way at a time: else its reserve would be used up by that. */
+    private static final int UNDERWAY = 16;
+
+    private final MusterConfig config;
+    private final long self;
+    private final KnownMembers roster;
+    private final UUID cluster;
+    private final AddressBook addresses;
+    private final Transport transport;
+    private final NodeHealth health;
+    private final NodeMetrics metrics;
+    private final PeerAdmission acquaintances;
+
+    public NodeContext(
+            MusterConfig config,
+            ClusterId cluster,
+            AddressBook addresses,
+            Transport transport,
+            PeerAdmission acquaintances,
+            NodeHealth health,
+            NodeMetrics metrics) {
+        this.config = config;
+        this.self = NodeKey.of(config.node().id());
+        this.cluster = new UUID(cluster.high(), cluster.low());
+        this.roster = addresses.roster();
+        this.addresses = addresses;
+        this.transport = transport;
+        this.health = health;
+        this.metrics = metrics;
+        this.acquaintances = acquaintances;
+    }
+
+    @Override
+    public long self() {
+        return self;
+    }
+
+    @Override
+    public UUID cluster() {
+        return cluster;
+    }
+
+    @Override
+    public MusterConfig config() {
+        return config;
+    }
+
+    @Override
+    public boolean send(long peer, Call call) {
+        return transport.send(peer, call);
+    }
+
+    @Override
+    public long silenceNanos(long peer) {
+        return transport.silenceNanos(peer);
+    }
+
+    @Override
+    public boolean connected(long peer) {
+        return transport.connected(peer);
+    }
+
+    @Override
+    public @Nullable String nameOf(long key) {
+        return key == self ? config.node().id() : roster.nameOf(key);
+    }
+
+    @Override
+    public @Nullable String addressOf(long key) {
+        return key == self ? config.node().advertise() : addresses.addressOf(key);
+    }
+
+    @Override
+    public void membersChanged() {
+        roster.outdated();
+    }
+
+    @Override
+    public PeerAdmission acquaintances() {
+        return acquaintances;
+    }
+
+    @Override
+    public void distrust(long key) {
+        acquaintances.distrust(key);
+        addresses.renew(List.of(key));
+    }
+
+    @Override
+    public boolean stopping() {
+        return health.isStopping();
+    }
+
+    @Override
+    public @Nullable MusterException full(@Nullable CommandId id, LongSupplier underway) {
+        return health.full(id, () -> underway.getAsLong() > config.storage().segmentSize() / UNDERWAY);
+    }
+
+    @Override
+    public NodeMetrics metrics() {
+        return metrics;
+    }
+}

@@ -1,0 +1,217 @@
+package io.muster.node.peer;
+
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.record.RecordFormat;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code node.diary}: the {@link NodeMetadata} of a data directory. Two slots of 8 KiB are written in turn, so that one is
+ * always whole. A diary that cannot be read is begun anew: the peers take its node for one that has lost its data then,
+ * which is safe.
+ *
+ * <pre>
+ * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
+ * 8  4 crc32c of 12..8191  24 8 data                  40 4 flags: 1 astray, 2 joins,
+ *                                                                        4 witness, 8 resident
+ * 12 4 version = 1         48 count times: key u64 | data u64 | starts u64 | life u64
+ *                          7928 32 times: life u64 of one of the last starts
+ *                          8184 8 named at
+ * </pre>
+ *
+ * One thread at a time.
+ */
+public final class NodeMetadataFile {
+    public static final String NAME = "node.diary";
+
+    private static final String NEW = "node.diary.tmp";
+    private static final int SLOT = 8 << 10;
+    private static final long MAGIC = 0x4D55535445524449L;
+    private static final int CRC_FROM = 12;
+    private static final int HEAD = 48;
+    private static final int NAMED = SLOT - 8;
+    private static final int LIVES = NAMED - 8 * NodeMetadata.LIVES_MAX;
+    private static final int ASTRAY = 1;
+    private static final int JOINS = 2;
+    private static final int WITNESS = 4;
+    private static final int RESIDENT = 8;
+
+    private final @Nullable LogDevice device;
+    private long page;
+    private NodeMetadata diary;
+
+    private NodeMetadataFile(@Nullable LogDevice device, NodeMetadata diary, long page) {
+        this.device = device;
+        this.diary = diary;
+        this.page = page;
+    }
+
+    /** The diary of a node that keeps nothing. */
+    public static NodeMetadataFile inMemory(NodeMetadata diary) {
+        return new NodeMetadataFile(null, diary, 0);
+    }
+
+    /**
+     * Opens the diary of a data directory.
+     *
+     * @param device the directory
+     * @param fresh what stands in it if there is none that can be read
+     * @throws LogFailedException if the disk refuses
+     */
+    public static NodeMetadataFile open(LogDevice device, NodeMetadata fresh) {
+        try {
+            NodeMetadataFile found = device.exists(NAME) ? read(device) : null;
+            if (found != null && isWhole(device)) {
+                found.confirm(device);
+                return found;
+            }
+            if (device.exists(NEW)) {
+                device.delete(NEW);
+                // else a power loss could bring it back under the name that its successor gets
+                device.forceDirectory("");
+            }
+            NodeMetadata first = found == null ? fresh : found.diary;
+            try (LogDevice.File file = device.create(NEW, 2L * SLOT)) {
+                file.write(0, encode(first, 2));
+                file.write(SLOT, encode(first, 1));
+                file.force();
+            }
+            device.rename(NEW, NAME);
+            device.forceDirectory("");
+            return new NodeMetadataFile(device, first, 2);
+        } catch (UncheckedIOException e) {
+            throw new LogFailedException(NAME, 0, "cannot read or make the diary of this data directory", e);
+        }
+    }
+
+    /** Whether there is room for both slots; a full disk leaves the beginning of a file. */
+    private static boolean isWhole(LogDevice device) {
+        try (LogDevice.File file = device.open(NAME)) {
+            return file.size() >= 2L * SLOT;
+        }
+    }
+
+    /**
+     * Reads what stands in a diary, without a claim to it.
+     *
+     * @return empty if there is none that can be read
+     */
+    public static Optional<NodeMetadata> peek(LogDevice device) {
+        NodeMetadataFile found = device.exists(NAME) ? read(device) : null;
+        return found == null ? Optional.empty() : Optional.of(found.diary);
+    }
+
+    private static @Nullable NodeMetadataFile read(LogDevice device) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * SLOT);
+        try (LogDevice.File file = device.open(NAME)) {
+            file.read(0, bytes);
+        }
+        NodeMetadataFile best = null;
+        for (int at = 0; at < 2 * SLOT; at += SLOT) {
+            boolean whole = bytes.getLong(at) == MAGIC
+                    && bytes.getInt(at + 8) == RecordFormat.crc(bytes, at + CRC_FROM, SLOT - CRC_FROM)
+                    && bytes.getInt(at + CRC_FROM) == 1;
+            if (whole && (best == null || bytes.getLong(at + 16) > best.page)) {
+                best = new NodeMetadataFile(device, decode(bytes, at), bytes.getLong(at + 16));
+            }
+        }
+        return best;
+    }
+
+    private static NodeMetadata decode(ByteBuffer bytes, int at) {
+        Map<Long, NodeMetadata.Met> met = new TreeMap<>();
+        int count = Math.min(NodeMetadata.MET_MAX, bytes.getInt(at + 44));
+        for (int entry = at + HEAD; entry < at + HEAD + 32 * count; entry += 32) {
+            met.put(
+                    bytes.getLong(entry),
+                    new NodeMetadata.Met(
+                            bytes.getLong(entry + 8), bytes.getLong(entry + 16), bytes.getLong(entry + 24)));
+        }
+        // zeros where an older build has written
+        List<Long> lives = IntStream.range(0, NodeMetadata.LIVES_MAX)
+                .mapToObj(start -> bytes.getLong(at + LIVES + 8 * start))
+                .takeWhile(life -> life != 0)
+                .toList();
+        int flags = bytes.getInt(at + 40);
+        return new NodeMetadata(
+                bytes.getLong(at + 24),
+                bytes.getLong(at + 32),
+                (flags & ASTRAY) != 0,
+                (flags & JOINS) != 0,
+                met,
+                (flags & WITNESS) != 0,
+                (flags & RESIDENT) != 0,
+                bytes.getLong(at + NAMED),
+                lives);
+    }
+
+    private static ByteBuffer encode(NodeMetadata diary, long page) {
+        ByteBuffer slot = ByteBuffer.allocate(SLOT);
+        slot.putLong(0, MAGIC).putInt(CRC_FROM, 1).putLong(16, page);
+        slot.putLong(24, diary.data()).putLong(32, diary.starts());
+        slot.putInt(
+                40,
+                (diary.astray() ? ASTRAY : 0)
+                        | (diary.joins() ? JOINS : 0)
+                        | (diary.witness() ? WITNESS : 0)
+                        | (diary.resident() ? RESIDENT : 0));
+        slot.putInt(44, diary.met().size()).putLong(NAMED, diary.namedAt());
+        slot.position(HEAD);
+        diary.met().forEach((key, peer) -> slot.putLong(key)
+                .putLong(peer.data())
+                .putLong(peer.starts())
+                .putLong(peer.life()));
+        slot.position(LIVES);
+        diary.lives().forEach(slot::putLong);
+        slot.putInt(8, RecordFormat.crc(slot, CRC_FROM, SLOT - CRC_FROM));
+        return slot.clear();
+    }
+
+    /** What stands in it. */
+    public NodeMetadata diary() {
+        return diary;
+    }
+
+    /** Whether it outlives the process. */
+    boolean keeps() {
+        return device != null;
+    }
+
+    /**
+     * Replaces what stands in it, durably.
+     *
+     * @throws LogFailedException if the disk refuses
+     */
+    public void write(NodeMetadata next) {
+        if (device != null) {
+            long number = page + 1;
+            try (LogDevice.File file = device.open(NAME)) {
+                file.write((number & 1) * SLOT, encode(next, number));
+                file.force();
+            } catch (UncheckedIOException e) {
+                throw new LogFailedException(NAME, (number & 1) * SLOT, "cannot write the diary", e);
+            }
+            page = number;
+        }
+        diary = next;
+    }
+
+    /**
+     * The last run may have ended before its force, or by it: then this page, or the name of the file, stands in the
+     * page cache only. A force alone would not do, since Linux takes the pages of a failed one for clean (F6).
+     */
+    private void confirm(LogDevice directory) {
+        try (LogDevice.File file = directory.open(NAME)) {
+            file.write((page & 1) * SLOT, encode(diary, page));
+            file.force();
+        }
+        directory.forceDirectory("");
+    }
+}

@@ -1,0 +1,119 @@
+package io.muster.node.peer;
+
+import io.muster.node.env.NodeEnvironment;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Writes the diary behind the back of the loop, which must not wait for a disk: it changes the diary at will and asks
+ * later whether a page is durable. One write at a time, always of the newest page.
+ */
+public final class NodeMetadataWriter {
+    private record Page(long number, NodeMetadata diary) {}
+
+    private final NodeMetadataFile file;
+    private final NodeEnvironment surroundings;
+    private final AtomicBoolean writing = new AtomicBoolean();
+    private volatile Runnable whenDurable = () -> {};
+    private volatile Consumer<Throwable> onFailure = failure -> {};
+    private volatile Page newest;
+    private volatile long durable;
+    // these two under the monitor
+    private boolean closed;
+    private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
+
+    /** Takes over an open diary. */
+    public NodeMetadataWriter(NodeMetadataFile file, NodeEnvironment surroundings) {
+        this.file = file;
+        this.surroundings = surroundings;
+        this.newest = new Page(0, file.diary());
+    }
+
+    /**
+     * Told before the first change.
+     *
+     * @param durably called on another thread after each write
+     * @param failed called on another thread if the disk refuses; nothing is written any more
+     */
+    public void begin(Runnable durably, Consumer<Throwable> failed) {
+        whenDurable = durably;
+        onFailure = failed;
+    }
+
+    public NodeMetadata now() {
+        return newest.diary;
+    }
+
+    boolean keeps() {
+        return file.keeps();
+    }
+
+    /** Changes the diary and returns the number of the page that says so. Loop only. */
+    long change(NodeMetadata next) {
+        Page page = new Page(newest.number + 1, next);
+        newest = page;
+        if (file.keeps()) {
+            write();
+        } else {
+            durable = page.number;
+        }
+        return page.number;
+    }
+
+    /** Number of the last page that is durable. */
+    long durable() {
+        return durable;
+    }
+
+    /** Whether everything is. */
+    public boolean isDurable() {
+        return durable == newest.number;
+    }
+
+    private void write() {
+        if (writing.compareAndSet(false, true)) {
+            surroundings.run("muster-diary", this::writeNewest);
+        }
+    }
+
+    /**
+     * No write begins from now on: it could land in the diary of the next run. It is lost, as in a crash.
+     *
+     * @return done when none is under way any more
+     */
+    public synchronized CompletableFuture<?> close() {
+        closed = true;
+        return written;
+    }
+
+    private synchronized boolean mayWrite(CompletableFuture<Boolean> done) {
+        if (!closed) {
+            written = done;
+        }
+        return !closed;
+    }
+
+    private void writeNewest() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        if (!mayWrite(done)) {
+            return;
+        }
+        Page page = newest;
+        try {
+            file.write(page.diary);
+        } catch (RuntimeException e) {
+            // stays so: a disk that has refused once is asked no more
+            onFailure.accept(e);
+            return;
+        } finally {
+            done.complete(true);
+        }
+        durable = page.number;
+        writing.set(false);
+        whenDurable.run();
+        if (newest.number > page.number) {
+            write();
+        }
+    }
+}

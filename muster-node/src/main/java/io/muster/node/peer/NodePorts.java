@@ -1,0 +1,68 @@
+package io.muster.node.peer;
+
+import io.muster.CommandId;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.node.env.NodeMetrics;
+import io.muster.wire.Call;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the parts of a group may ask of the node around them; loop only. */
+public interface NodePorts {
+    /** Node key of this node. */
+    long self();
+
+    /** Id of the cluster. */
+    UUID cluster();
+
+    /** Configuration in force. */
+    MusterConfig config();
+
+    /** Sends on the bulk lane; false if there is no connection or too much is waiting. */
+    boolean send(long peer, Call call);
+
+    /** Whether there is a connection to a node. */
+    boolean connected(long peer);
+
+    /** How long nothing has come from a peer; {@link Long#MAX_VALUE} without a connection. */
+    long silenceNanos(long peer);
+
+    /** Whether a peer was heard just now: a connection outlasts a machine that has gone without a word. */
+    default boolean speaks(long peer) {
+        return silenceNanos(peer) < 2 * config().timing().heartbeatInterval().toNanos();
+    }
+
+    /** Id of a node, null if it is none of ours. */
+    @Nullable
+    String nameOf(long key);
+
+    /** Where a node listens, null if that is not known. */
+    @Nullable
+    String addressOf(long key);
+
+    /** The newest configuration of a group is another one than before. */
+    void membersChanged();
+
+    /** Whom this node has met. */
+    PeerAdmission acquaintances();
+
+    /** A voter has lost what it had acknowledged: lets go of it until it was taken in again. */
+    void distrust(long key);
+
+    /** Whether this node is about to stop and takes nothing new for others. */
+    boolean stopping();
+
+    /**
+     * Why no command may be appended here for want of room on the disk, null if it may.
+     *
+     * @param id of the command
+     * @param underway bytes that are on their way into the log; only asked for when the log can have no more room
+     */
+    @Nullable
+    MusterException full(@Nullable CommandId id, LongSupplier underway);
+
+    /** Counters of this node. */
+    NodeMetrics metrics();
+}

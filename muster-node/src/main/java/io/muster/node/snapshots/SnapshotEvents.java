@@ -1,0 +1,64 @@
+package io.muster.node.snapshots;
+
+import io.muster.duty.Mailbox;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.call.Request;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.SnapshotMark;
+import io.muster.wire.Call;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/**
+ * Brings what the courier has to say to the loop, which alone speaks with replicas and peers.
+ *
+ * @param events where replicas hear of snapshots
+ * @param requests where the loop takes things to do
+ * @param node sends on the loop
+ */
+public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<Request> requests, NodePorts node)
+        implements SnapshotWorker.Outlets {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    @Override
+    public void send(long peer, Call call) {
+        // no room means a loop under load: the other side asks again
+        requests.offer(new Request.Run(() -> node.send(peer, call)));
+    }
+
+    @Override
+    public void taken(int group, SnapshotMark mark, long retain) {
+        LOG.log(Level.DEBUG, () -> "snapshot of group " + group + " at " + mark.last());
+        events.offer(new LoopEvent.SnapshotTaken(group, mark, retain));
+    }
+
+    @Override
+    public void fetched(int group, SnapshotMark mark) {
+        LOG.log(Level.INFO, () -> "fetched a snapshot of group " + group + " at " + mark.last());
+        node.metrics().snapshotFetched();
+        present(group, mark);
+    }
+
+    @Override
+    public void present(int group, SnapshotMark mark) {
+        events.offer(new LoopEvent.SnapshotFetched(group, mark));
+    }
+
+    @Override
+    public void failed(int group, SnapshotMark mark, String why) {
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0204 a snapshot of group " + group + " at " + mark.last()
+                        + " was not fetched; it is tried again as long as it is offered: " + why);
+    }
+
+    @Override
+    public void unreadable(int group, RuntimeException why) {
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0203 the snapshot of group " + group
+                        + " cannot be read; the next one takes its place: do not stop this node before that",
+                why);
+    }
+}

@@ -1,0 +1,198 @@
+package io.muster.node.snapshots;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotContent;
+import io.muster.snapshot.SnapshotDownload;
+import io.muster.snapshot.SnapshotDownload.Pace;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.wire.Call;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One snapshot on its way from another node into the store of this one: goes on where an earlier try has ended, asks
+ * for the rest and writes it. A step takes or writes one chunk at most, so that nothing else waits long.
+ */
+@ConfinedTo("courier")
+final class SnapshotFetch {
+    private final SnapshotStore store;
+    private final Pace pace;
+    private final int group;
+    private final SnapshotMark mark;
+    private final long token;
+    private long peer;
+    /** Null until it is known how much will come. */
+    private @Nullable SnapshotWriter writer;
+    /** Null before the first step, and while the writer looks through what an earlier try has left. */
+    private @Nullable SnapshotDownload download;
+
+    private boolean gone;
+    /** How much was here when the present trial of the sender began. */
+    private long judged;
+
+    private long judgedAt;
+
+    /**
+     * Has not begun; the first step does.
+     *
+     * @param token number of this download, other than in any earlier life of this node
+     * @param peer whom to ask
+     */
+    SnapshotFetch(SnapshotStore store, Pace pace, int group, SnapshotMark mark, long token, long peer) {
+        this.store = store;
+        this.pace = pace;
+        this.group = group;
+        this.mark = mark;
+        this.token = token;
+        this.peer = peer;
+    }
+
+    int group() {
+        return group;
+    }
+
+    SnapshotMark mark() {
+        return mark;
+    }
+
+    long peer() {
+        return peer;
+    }
+
+    /** Whether the node that is asked does not have this snapshot. */
+    boolean gone() {
+        return gone;
+    }
+
+    /** How long nothing has come from it. */
+    long silence(long nowNanos) {
+        return download == null ? 0 : download.silence(nowNanos);
+    }
+
+    /** Whether it gives so little that another one may do better. */
+    boolean slow(long nowNanos) {
+        if (download == null) {
+            return false;
+        }
+        if (download.silence(nowNanos) >= pace.trialNanos()) {
+            return true;
+        }
+        if (nowNanos - judgedAt < pace.trialNanos()) {
+            return false;
+        }
+        boolean little = download.taken() - judged < pace.trialBytes();
+        judged = download.taken();
+        judgedAt = nowNanos;
+        return little;
+    }
+
+    /** When there may be something to do although nothing has come. */
+    long wakeAt(long nowNanos) {
+        return download == null ? nowNanos : download.askAt();
+    }
+
+    /** Asks another node for the rest, or the same one over a new connection. */
+    void askFrom(long other, long nowNanos) {
+        peer = other;
+        gone = false;
+        if (download != null) {
+            download.again(nowNanos);
+        }
+    }
+
+    /** A piece has come, perhaps one of this snapshot. */
+    void received(long from, Call.SnapshotPiece piece, long nowNanos) {
+        if (download == null || from != peer || piece.token() != token) {
+            return;
+        }
+        if (!piece.found()) {
+            gone = true;
+            return;
+        }
+        SnapshotContent whole = new SnapshotContent(piece.total(), piece.checksum());
+        if (!download.received(whole, piece.offset(), piece.payload(), nowNanos)) {
+            // the state after the same entry, but in other bytes: what is here is of no use for it
+            abort();
+            download = new SnapshotDownload(pace, 0, null, nowNanos);
+            judged = 0;
+        }
+    }
+
+    /**
+     * Does one thing.
+     *
+     * @param out sends questions
+     * @return false if it has to wait
+     * @throws java.io.UncheckedIOException if the disk of this node refuses
+     */
+    boolean step(long nowNanos, SnapshotWorker.Outlets out) {
+        SnapshotDownload going = download;
+        if (going == null) {
+            recover(nowNanos);
+            return true;
+        }
+        Payload next = going.take();
+        if (next != null) {
+            writer(going).write(next.toArray(), 0, next.size());
+            return true;
+        }
+        SnapshotDownload.Ask ask = going.ask(nowNanos);
+        if (ask != null) {
+            out.send(peer, new Call.SnapshotAsk(group, token, mark.last(), ask.offset(), ask.bytes()));
+        }
+        return ask != null;
+    }
+
+    private void recover(long nowNanos) {
+        if (writer == null) {
+            writer = store.resume(group, mark).orElse(null);
+        }
+        if (writer == null) {
+            download = new SnapshotDownload(pace, 0, null, nowNanos);
+        } else if (!writer.recover()) {
+            download = new SnapshotDownload(pace, writer.length(), writer.expected(), nowNanos);
+            judged = writer.length();
+        }
+        judgedAt = nowNanos;
+    }
+
+    private SnapshotWriter writer(SnapshotDownload going) {
+        if (writer == null) {
+            writer = store.receive(group, mark, Objects.requireNonNull(going.content()));
+        }
+        return writer;
+    }
+
+    /**
+     * Makes a snapshot of it if all is there.
+     *
+     * @return false if something is missing
+     * @throws io.muster.snapshot.SnapshotDamagedException if it is not what was announced
+     */
+    boolean commit() {
+        if (download == null || !download.whole()) {
+            return false;
+        }
+        writer(download).commit();
+        return true;
+    }
+
+    /** Gives up, for now: a later download of the same snapshot goes on with what is here. */
+    void close() {
+        if (writer != null) {
+            writer.close();
+            writer = null;
+        }
+    }
+
+    /** Gives up for good. */
+    void abort() {
+        if (writer != null) {
+            writer.abort();
+            writer = null;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.muster.node.snapshots;
+
+import io.muster.node.env.NodeMetrics;
+import io.muster.raft.SnapshotMark;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a group's latest snapshot, shared by the applier that starts it and the thread that completes it. */
+public final class SnapshotProgress {
+    /** Counts completed and failed snapshots, on any thread. */
+    final NodeMetrics metrics;
+
+    /**
+     * The latest durable snapshot, or null once the log before it has been released. Written by the snapshot thread
+     * while a snapshot is under way, otherwise by the applier.
+     */
+    public volatile @Nullable SnapshotMark tail;
+    /** Number of entries before the end of the snapshot that stay in the log. */
+    public volatile long retain;
+    /** Size of the latest snapshot in bytes. */
+    public volatile long size;
+    /** Whether the snapshot thread still works on the snapshot. */
+    public volatile boolean underway;
+    /** When the latest snapshot was completed or abandoned. */
+    public volatile long endedAt;
+
+    private final LongSupplier nanoTime;
+
+    public SnapshotProgress(NodeMetrics metrics, LongSupplier nanoTime) {
+        this.metrics = metrics;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Records that the snapshot is durable or was abandoned; on any thread. */
+    public void end() {
+        endedAt = nanoTime.getAsLong();
+        underway = false;
+    }
+}

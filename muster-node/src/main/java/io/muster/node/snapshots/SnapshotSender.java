@@ -1,0 +1,128 @@
+package io.muster.node.snapshots;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.EntryId;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotReader;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.wire.Call;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives other nodes pieces of the snapshots of this one. What somebody fetches is kept open, so that it stays until he
+ * has all of it, although newer snapshots are taken meanwhile.
+ */
+@ConfinedTo("courier")
+final class SnapshotSender {
+    /** Each holds a chunk in memory. */
+    private static final int OPEN_MAX = 8;
+    /** Who has not asked for so long has finished, or given up. */
+    private static final long KEEP_NANOS = 60_000_000_000L;
+
+    private record Key(int group, EntryId last) {}
+
+    private static final class Lent {
+        final SnapshotReader reader;
+        long usedAt;
+
+        Lent(SnapshotReader reader) {
+            this.reader = reader;
+        }
+    }
+
+    private final SnapshotStore store;
+    /** The one that was not used for longest comes first. */
+    private final LinkedHashMap<Key, Lent> lent = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Who was given something last, and when. */
+    private long fed;
+
+    private long fedAt;
+
+    SnapshotSender(SnapshotStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Says which snapshot it is that this node gives, to one node at a time: whoever comes second finds somebody else.
+     *
+     * @param quietNanos after which silence the one before counts as done
+     */
+    Call newest(long peer, Call.SnapshotAsk ask, long nowNanos, long quietNanos) {
+        SnapshotMark newest = store.marks(ask.group()).stream().findFirst().orElse(null);
+        boolean free = fed == 0 || fed == peer || nowNanos - fedAt >= quietNanos;
+        if (newest == null || newest.last().index() < ask.last().index() || !free) {
+            return Call.SnapshotPiece.gone(ask);
+        }
+        feeds(peer, nowNanos);
+        return new Call.SnapshotHeld(ask.group(), ask.token(), newest);
+    }
+
+    private void feeds(long peer, long nowNanos) {
+        fed = peer;
+        fedAt = nowNanos;
+    }
+
+    /**
+     * Reads a piece.
+     *
+     * @throws io.muster.snapshot.SnapshotDamagedException if the snapshot is damaged
+     * @throws java.io.UncheckedIOException if the disk refuses
+     */
+    Call.SnapshotPiece answer(long peer, Call.SnapshotAsk ask, long nowNanos) {
+        Key key = new Key(ask.group(), ask.last());
+        Lent found = lent.get(key);
+        if (found == null) {
+            found = open(key);
+        }
+        if (found == null) {
+            return Call.SnapshotPiece.gone(ask);
+        }
+        found.usedAt = nowNanos;
+        feeds(peer, nowNanos);
+        SnapshotReader reader = found.reader;
+        Payload piece;
+        try {
+            piece = Payload.wrap(reader.piece(ask.offset(), ask.bytes()));
+        } catch (RuntimeException e) {
+            lent.remove(key);
+            reader.close();
+            throw e;
+        }
+        return new Call.SnapshotPiece(
+                ask.group(),
+                ask.token(),
+                true,
+                reader.content().bytes(),
+                reader.content().checksum(),
+                ask.offset(),
+                piece);
+    }
+
+    private @Nullable Lent open(Key key) {
+        SnapshotReader reader = store.read(key.group, key.last).orElse(null);
+        if (reader == null) {
+            return null;
+        }
+        if (lent.size() == OPEN_MAX) {
+            lent.pollFirstEntry().getValue().reader.close();
+        }
+        Lent fresh = new Lent(reader);
+        lent.put(key, fresh);
+        return fresh;
+    }
+
+    /** Lets go of what nobody has asked for lately. */
+    void tidy(long nowNanos) {
+        while (!lent.isEmpty() && nowNanos - lent.firstEntry().getValue().usedAt >= KEEP_NANOS) {
+            lent.pollFirstEntry().getValue().reader.close();
+        }
+    }
+
+    void close() {
+        lent.values().forEach(each -> each.reader.close());
+        lent.clear();
+    }
+}

@@ -1,0 +1,139 @@
+package io.muster.node.snapshots;
+
+import io.muster.duty.Mailbox;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.Effect;
+import io.muster.raft.Membership;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.StateWriter;
+import io.muster.wire.Call;
+import java.util.Comparator;
+import java.util.List;
+
+/** What the loop and the applier tell the courier. Pieces have a mailbox of their own, since they are large. */
+public abstract sealed class SnapshotTask extends Mailbox.Item {
+    private SnapshotTask() {}
+
+    /** Another node wants a piece of a snapshot, or to know which one there is. */
+    public static final class Asked extends SnapshotTask {
+        final long peer;
+        final Call.SnapshotAsk ask;
+
+        public Asked(long peer, Call.SnapshotAsk ask) {
+            this.peer = peer;
+            this.ask = ask;
+        }
+    }
+
+    /** The leader has a snapshot that this node needs. */
+    public static final class Offered extends SnapshotTask {
+        final long peer;
+        final int group;
+        final SnapshotMark mark;
+        /** Who may have one too. */
+        final List<Long> followers;
+
+        Offered(long peer, int group, SnapshotMark mark, List<Long> followers) {
+            this.peer = peer;
+            this.group = group;
+            this.mark = mark;
+            this.followers = followers;
+        }
+
+        /**
+         * With all members that can be reached. They are taken from the offer, since the log of a node that needs a
+         * snapshot may not know them. It begins with the one behind itself, so that two of them ask others first.
+         */
+        public static Offered of(Effect.FetchSnapshot fetch, int group, NodePorts node) {
+            List<Long> followers = Membership.decode(fetch.mark().members()).members().stream()
+                    .map(Membership.Member::key)
+                    .filter(key -> key != node.self() && key != fetch.from() && node.connected(key))
+                    .sorted(Comparator.comparing((Long key) -> key < node.self())
+                            .thenComparing(Comparator.naturalOrder()))
+                    .toList();
+            return new Offered(fetch.from(), group, fetch.mark(), followers);
+        }
+    }
+
+    /** A follower says which snapshot he can give. */
+    public static final class Held extends SnapshotTask {
+        final long peer;
+        final Call.SnapshotHeld held;
+
+        public Held(long peer, Call.SnapshotHeld held) {
+            this.peer = peer;
+            this.held = held;
+        }
+    }
+
+    /** The same on a witness, which needs the head alone. */
+    public static final class Head extends SnapshotTask {
+        final int group;
+        final SnapshotMark mark;
+
+        public Head(int group, SnapshotMark mark) {
+            this.group = group;
+            this.mark = mark;
+        }
+    }
+
+    /** A state that was frozen is to be written. */
+    public static final class Save extends SnapshotTask {
+        final int group;
+        public final SnapshotMark mark;
+        public final SnapshotProgress due;
+        final StateWriter state;
+
+        public Save(int group, SnapshotMark mark, SnapshotProgress due, StateWriter state) {
+            this.group = group;
+            this.mark = mark;
+            this.due = due;
+            this.state = state;
+        }
+    }
+
+    /** A state was written, and is to be made durable. */
+    public static final class Finish extends SnapshotTask {
+        final int group;
+        final SnapshotMark mark;
+        public final SnapshotProgress due;
+        public final SnapshotWriter written;
+
+        public Finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter written) {
+            this.group = group;
+            this.mark = mark;
+            this.due = due;
+            this.written = written;
+        }
+    }
+
+    /** A group is no more. */
+    public static final class Forget extends SnapshotTask {
+        final int group;
+
+        public Forget(int group) {
+            this.group = group;
+        }
+    }
+
+    /** The bulk lane to a peer is a new one: what was on its way over the old one is lost. */
+    public static final class Connected extends SnapshotTask {
+        final long peer;
+
+        public Connected(long peer) {
+            this.peer = peer;
+        }
+    }
+
+    /** A piece that was asked for, perhaps. */
+    public static final class Arrived extends Mailbox.Item {
+        final long peer;
+        final Call.SnapshotPiece piece;
+
+        public Arrived(long peer, Call.SnapshotPiece piece) {
+            this.peer = peer;
+            this.piece = piece;
+        }
+    }
+}

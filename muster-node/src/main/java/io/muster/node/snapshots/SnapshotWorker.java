@@ -1,0 +1,414 @@
+package io.muster.node.snapshots;
+
+import io.muster.duty.Bell;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Duty;
+import io.muster.duty.Mailbox;
+import io.muster.log.NoSpaceException;
+import io.muster.node.env.NodeLogger;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotDownload.Pace;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.StateWriter;
+import io.muster.wire.Call;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries snapshots between the disks of two nodes, piece by piece, since the loop must not wait for a disk. It gives
+ * away what others ask for, and fetches what this node was offered, one snapshot at a time: so at most a window of
+ * pieces is on its way to this node, and a forwarded call never waits behind more than that.
+ *
+ * <p>A follower gives what this node needs, if one can; see {@link SnapshotSourceSelector}. Else it is the leader who has
+ * offered it. Whoever offers last is asked if the one before falls silent, for the same snapshot first, since he may
+ * have it too. What is there already is thrown away only when nobody has the rest.
+ */
+@ConfinedTo("courier")
+public final class SnapshotWorker implements Duty {
+    /** Where news goes. Called on the courier's thread. */
+    interface Outlets {
+        /** Sends something on the bulk lane; it may be lost. */
+        void send(long peer, Call call);
+
+        /** A snapshot of this node's state is durable; so many entries before its end stay in the log. */
+        void taken(int group, SnapshotMark mark, long retain);
+
+        /** A snapshot of another node is durable here. */
+        void fetched(int group, SnapshotMark mark);
+
+        /** The replica asks for one that has been here for a while: it has not heard of it. */
+        void present(int group, SnapshotMark mark);
+
+        /** A snapshot did not come; it is tried again when it is offered again. */
+        void failed(int group, SnapshotMark mark, String why);
+
+        /** A snapshot of this node is damaged, or the disk refuses to read it. Another one should be taken. */
+        void unreadable(int group, RuntimeException why);
+    }
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    private record Offer(long peer, SnapshotMark mark, List<Long> followers) {}
+
+    private static final int TASKS = 1 << 10;
+    /** Silence of the only node that offers, in times of patience, after which a fetch ends. */
+    private static final int TRIES = 6;
+
+    private static final long QUIET_NANOS = 60_000_000_000L;
+
+    private final SnapshotStore store;
+    private final SnapshotSender source;
+    private final SnapshotSourceSelector search;
+    private final Pace pace;
+    private final Outlets out;
+    private final Bell bell = new Bell();
+    private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, bell);
+    private final Mailbox<SnapshotTask.Arrived> pieces;
+    private final ArrayDeque<SnapshotTask> open = new ArrayDeque<>();
+    /** The last offer for each group that needs a snapshot; the first of them is being fetched. */
+    private final LinkedHashMap<Integer, Offer> offers = new LinkedHashMap<>();
+
+    private @Nullable SnapshotFetch fetch;
+    private long tokens;
+
+    /**
+     * Has nothing to do yet.
+     *
+     * @param seed start of the numbers of downloads, other than in any earlier life of this node: a late piece for that
+     *     life must not meet a download of this one
+     */
+    public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
+        this.store = store;
+        this.source = new SnapshotSender(store);
+        this.search = new SnapshotSourceSelector(pace.patienceNanos() / 10);
+        this.pace = pace;
+        // room for what was asked for twice; more than that was never asked for
+        this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), bell);
+        this.tokens = seed;
+        this.out = out;
+    }
+
+    /** As fast as configured. */
+    public static Pace pace(long bytesPerSecond) {
+        Pace usual = Pace.DEFAULT;
+        return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
+    }
+
+    public Bell bell() {
+        return bell;
+    }
+
+    public Mailbox<SnapshotTask> tasks() {
+        return tasks;
+    }
+
+    public Mailbox<SnapshotTask.Arrived> pieces() {
+        return pieces;
+    }
+
+    @Override
+    public String name() {
+        return "muster-courier";
+    }
+
+    /** Answers one question and moves the fetch on by one step: under load there is always more. */
+    @Override
+    public int doWork(long nowNanos) {
+        if (open.isEmpty()) {
+            tasks.drain(open::addLast);
+        }
+        SnapshotTask next = open.pollFirst();
+        if (next != null) {
+            carryOut(next, nowNanos);
+        }
+        boolean moved = fetch(nowNanos);
+        if (next == null && !moved) {
+            source.tidy(nowNanos);
+            return 0;
+        }
+        return 1;
+    }
+
+    private void carryOut(SnapshotTask task, long now) {
+        switch (task) {
+            case SnapshotTask.Asked asked -> answer(asked.peer, asked.ask, now);
+            case SnapshotTask.Offered offered -> note(offered);
+            case SnapshotTask.Held said -> search.received(said.peer, said.held);
+            case SnapshotTask.Save save -> {
+                try {
+                    SnapshotWriter writer = store.write(save.group, save.mark);
+                    finish(save.group, save.mark, save.due, writer, save.state);
+                } catch (NoSpaceException e) {
+                    demandFull(e);
+                    notTaken(save.group, save.mark, save.due, e);
+                }
+            }
+            case SnapshotTask.Forget gone -> forget(gone.group);
+            case SnapshotTask.Head head -> write(head.group, head.mark);
+            case SnapshotTask.Finish finish -> finish(finish.group, finish.mark, finish.due, finish.written, to -> {});
+            case SnapshotTask.Connected connected -> {
+                if (fetch != null && fetch.peer() == connected.peer) {
+                    fetch.askFrom(connected.peer, now);
+                }
+            }
+        }
+    }
+
+    /** A replica that asks for what is here has not heard yet that it has come. */
+    private void note(SnapshotTask.Offered offered) {
+        List<SnapshotMark> here = store.marks(offered.group);
+        if (!here.isEmpty()
+                && here.getFirst().last().index() >= offered.mark.last().index()) {
+            out.present(offered.group, here.getFirst());
+        } else {
+            offers.put(offered.group, new Offer(offered.peer, offered.mark, offered.followers));
+        }
+    }
+
+    /** The offer holds all that a witness needs of a snapshot. */
+    private void write(int group, SnapshotMark mark) {
+        try (SnapshotWriter writer = store.write(group, mark)) {
+            writer.commit();
+            out.fetched(group, mark);
+        } catch (NoSpaceException e) {
+            out.failed(group, mark, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void forget(int group) {
+        SnapshotFetch going = fetch;
+        if (going != null && going.group() == group) {
+            fail(going, "the group was deleted");
+        }
+        offers.remove(group);
+        search.forget(group);
+        store.forget(group);
+    }
+
+    private void finish(int group, SnapshotMark mark, SnapshotProgress due, SnapshotWriter writer, StateWriter rest) {
+        try {
+            rest.write(writer);
+            due.size = writer.length();
+            outdo(group, mark);
+            writer.commit();
+            due.metrics.snapshotTaken(due.size);
+            due.tail = mark;
+            // the applier may begin the next one at once
+            long retain = due.retain;
+            due.end();
+            out.taken(group, mark, retain);
+        } catch (IOException | RuntimeException e) {
+            giveUp(writer);
+            notTaken(group, mark, due, e);
+        }
+    }
+
+    /** This node has got further by itself than by what it fetches, and the store lets go of what has come of that. */
+    private void outdo(int group, SnapshotMark mark) {
+        SnapshotFetch going = fetch;
+        if (going != null
+                && going.group() == group
+                && going.mark().last().index() <= mark.last().index()) {
+            // the file goes with the next snapshot; from here on nobody writes to it
+            end(going);
+            going.close();
+        }
+    }
+
+    /** Puts away what a state has not filled, by a mistake of its own or since the disk was full. */
+    public static void giveUp(SnapshotWriter writer) {
+        try {
+            writer.close();
+        } catch (UncheckedIOException e) {
+            LOG.log(Level.DEBUG, "the writer remembers this", e);
+        }
+        UncheckedIOException refused = writer.refusal();
+        if (refused != null) {
+            demandFull(refused);
+        }
+    }
+
+    /** The log keeps growing, which the disk may not bear for long; but nothing is lost. */
+    public static void notTaken(int group, SnapshotMark mark, SnapshotProgress due, Exception why) {
+        due.end();
+        due.metrics.snapshotFailed();
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0204 no snapshot of group " + group + " at index "
+                        + mark.last().index()
+                        + ": the log keeps growing, and it is tried again after as many entries as before",
+                why);
+    }
+
+    private void answer(long peer, Call.SnapshotAsk ask, long now) {
+        try {
+            if (!ask.seeks()) {
+                out.send(peer, source.answer(peer, ask, now));
+            } else if (offers.isEmpty()) {
+                out.send(peer, source.newest(peer, ask, now, pace.patienceNanos()));
+            } else {
+                // whoever is fed himself has enough to do
+                out.send(peer, Call.SnapshotPiece.gone(ask));
+            }
+        } catch (SnapshotDamagedException e) {
+            out.unreadable(ask.group(), e);
+            out.send(peer, Call.SnapshotPiece.gone(ask));
+        } catch (UncheckedIOException e) {
+            // the disk may do better when it is asked again: nobody has to throw away what he has
+            out.unreadable(ask.group(), e);
+        }
+    }
+
+    /** Moves on by one step; false if there is nothing to do but to wait. */
+    private boolean fetch(long now) {
+        SnapshotFetch going = fetch;
+        if (going == null) {
+            pieces.drain(arrived -> search.received(arrived.peer, arrived.piece));
+            return begin(now);
+        }
+        try {
+            pieces.drain(arrived -> going.received(arrived.peer, arrived.piece, now));
+            if (going.commit()) {
+                end(going);
+                out.fetched(going.group(), going.mark());
+                return true;
+            }
+            if (search.found() != null) {
+                leaveIfIdle(going, now);
+            } else if (going.gone() || going.silence(now) >= pace.patienceNanos()) {
+                lookElsewhere(going, now);
+            }
+            return going != fetch || going.step(now, out);
+        } catch (UncheckedIOException e) {
+            demandFull(e);
+            fail(going, String.valueOf(e.getMessage()));
+            return true;
+        } catch (SnapshotDamagedException e) {
+            search.avoid(going.peer(), now);
+            fail(going, String.valueOf(e.getMessage()));
+            return true;
+        }
+    }
+
+    /**
+     * A full disk gets room again. Any other refusal ends the node's part in the cluster, as for the log: after a
+     * failed force the next one may report what it has not brought to the disk, and then the log would begin behind a
+     * snapshot that is not there. That counts also for what went wrong while an unfinished file was put away.
+     */
+    public static void demandFull(Throwable why) {
+        if (why instanceof UncheckedIOException refused && !(refused instanceof NoSpaceException)) {
+            throw refused;
+        }
+        for (Throwable second : why.getSuppressed()) {
+            demandFull(second);
+        }
+    }
+
+    /** Finds out who gives what was offered first, and begins to fetch it; false while an answer is awaited. */
+    private boolean begin(long now) {
+        Map.Entry<Integer, Offer> first = offers.firstEntry();
+        if (first == null) {
+            return false;
+        }
+        Offer offer = first.getValue();
+        if (!search.underway()) {
+            search.begin(first.getKey(), ++tokens, offer.mark, offer.followers);
+        }
+        SnapshotMark found = search.found();
+        if (found != null) {
+            fetch = new SnapshotFetch(store, pace, first.getKey(), found, ++tokens, search.giver());
+        } else if (search.answerBy(now) - now > 0) {
+            return false;
+        } else if (!search.next(now, out)) {
+            fetch = new SnapshotFetch(store, pace, first.getKey(), offer.mark, ++tokens, offer.peer);
+        }
+        return true;
+    }
+
+    /** A follower that gives nothing more, or too little, makes room for the next; what has come stays for that one. */
+    private void leaveIfIdle(SnapshotFetch going, long now) {
+        if (going.gone()) {
+            search.dismiss();
+        } else if (going.slow(now)) {
+            search.avoid(going.peer(), now);
+            search.dismiss();
+        } else {
+            return;
+        }
+        going.close();
+        fetch = null;
+    }
+
+    /** The node that is asked does not have the snapshot, or does not answer. */
+    private void lookElsewhere(SnapshotFetch going, long now) {
+        Offer offer = Objects.requireNonNull(offers.get(going.group()));
+        if (offer.peer != going.peer()) {
+            going.askFrom(offer.peer, now);
+        } else if (going.gone() && !offer.mark.equals(going.mark())) {
+            going.abort();
+            fetch = null; // the next turn begins with what was offered last
+        } else if (going.gone()) {
+            going.abort();
+            fail(going, "the node that offered it does not have it any more");
+        } else if (going.silence(now) >= TRIES * pace.patienceNanos()) {
+            fail(going, "the node that offered it does not answer");
+        }
+    }
+
+    private void fail(SnapshotFetch going, String why) {
+        try {
+            going.close();
+        } catch (UncheckedIOException e) {
+            demandFull(e);
+            LOG.log(Level.WARNING, "MUSTER-0202 an unfinished snapshot takes space until the next start", e);
+        }
+        end(going);
+        out.failed(going.group(), going.mark(), why);
+    }
+
+    private void end(SnapshotFetch going) {
+        offers.remove(going.group());
+        search.end();
+        fetch = null;
+    }
+
+    @Override
+    public void idle(long nowNanos) {
+        long wait = QUIET_NANOS;
+        if (fetch != null) {
+            wait = fetch.wakeAt(nowNanos) - nowNanos;
+        } else if (search.underway()) {
+            wait = search.answerBy(nowNanos) - nowNanos;
+        }
+        bell.sleep();
+        if (wait > 0 && tasks.isEmpty() && pieces.isEmpty()) {
+            bell.park(wait);
+        }
+        bell.awake();
+    }
+
+    /** Leaves what is here of a snapshot to the next start. */
+    @Override
+    public void close() {
+        tasks.close(task -> {});
+        pieces.close(piece -> {});
+        try {
+            source.close();
+            if (fetch != null) {
+                fetch.close();
+            }
+        } catch (UncheckedIOException e) {
+            LOG.log(Level.WARNING, "MUSTER-0202 a snapshot was not closed in order", e);
+        }
+    }
+}

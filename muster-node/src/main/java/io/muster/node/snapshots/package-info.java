@@ -1,0 +1,11 @@
+/**
+ * Saving, serving and fetching snapshots.
+ *
+ * <p>The thread {@code muster-courier} owns all transfers and makes snapshots durable.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.snapshots;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,205 @@
+package io.muster.node.state;
+
+import io.muster.apply.Applied;
+import io.muster.duty.Bell;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Duty;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.AppliedCall;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.call.Waiter;
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.NodeMetrics;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotReader;
+import io.muster.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs user code on committed entries, one at a time, and answers those who wait for them. It is the only place where
+ * slow user code can block, so a stuck bean delays its own answers and never a heartbeat. Which groups share one:
+ * {@link ApplierPool}.
+ *
+ * <p>An {@code Error} in user code ends this duty, and with it the node's part in the cluster: an entry is never
+ * skipped.
+ */
+@ConfinedTo("apply")
+public final class Applier implements Duty {
+    public static final String NAME = "muster-apply";
+
+    private static final int TASKS = 1 << 20;
+    /** What others write may make a snapshot due, and nobody says so. */
+    private static final long WAIT_NANOS = 5_000_000_000L;
+    /** The courier does not say when it is done. */
+    private static final long COURIER_NANOS = 1_000_000_000L;
+
+    private final Mailbox<LoopEvent> loop;
+    private final NodeMetrics metrics;
+    private final @Nullable ClassLoader classLoader;
+    private final Bell bell = new Bell();
+    private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
+    private final SnapshotStore store;
+    private final SnapshotScheduler snapshots;
+    private final ApplyProgress pulse;
+    private final Consumer<ApplyTask> onTask = this::carryOut;
+    private boolean begun;
+    private boolean snapshotWaits;
+    private long now;
+
+    /**
+     * An applier with nothing to do.
+     *
+     * @param loop where to report
+     * @param classLoader context class loader that user code sees
+     * @param store where snapshots are read from
+     * @param snapshots takes them
+     * @param pulse shared with it
+     */
+    public Applier(
+            Mailbox<LoopEvent> loop,
+            NodeMetrics metrics,
+            @Nullable ClassLoader classLoader,
+            SnapshotStore store,
+            SnapshotScheduler snapshots,
+            ApplyProgress pulse) {
+        this.store = store;
+        this.snapshots = snapshots;
+        this.pulse = pulse;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.classLoader = classLoader;
+    }
+
+    public Bell bell() {
+        return bell;
+    }
+
+    Mailbox<ApplyTask> tasks() {
+        return tasks;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+        if (!begun) {
+            begun = true;
+            Thread.currentThread().setContextClassLoader(classLoader);
+        }
+        now = nowNanos;
+        tasks.drain(onTask);
+        snapshotWaits = snapshots.look(nowNanos);
+        return 0;
+    }
+
+    private void carryOut(ApplyTask task) {
+        switch (task) {
+            case ApplyTask.Entries entries -> {
+                if (apply(entries)) {
+                    snapshots.applied(entries, now);
+                }
+            }
+            case ApplyTask.Restore restore -> restore(restore);
+            case ApplyTask.Forget gone -> snapshots.forget(gone.group);
+        }
+    }
+
+    private void restore(ApplyTask.Restore task) {
+        long wanted = task.mark.last().index();
+        if (!task.state.covers(wanted)) {
+            restore(task.group, task.state, task.mark);
+            snapshots.restored(task.group, task.state, task.mark, now);
+        }
+        loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
+    }
+
+    /** A later one may have taken its place on the disk while this task waited; that one does as well. */
+    private void restore(int group, GroupStateMachine state, SnapshotMark wanted) {
+        SnapshotMark mark = wanted;
+        Optional<SnapshotReader> found = store.read(group, mark.last());
+        while (found.isEmpty()) {
+            SnapshotMark gone = mark;
+            mark = store.marks(group).stream()
+                    .filter(each -> each.last().index() > gone.last().index())
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException(
+                            "the snapshot of group " + group + " at " + gone.last() + " is gone"));
+            found = store.read(group, mark.last());
+        }
+        try (SnapshotReader reader = found.get()) {
+            state.restore(mark, pulse.with(reader));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!mark.equals(wanted)) {
+            state.leaps(mark);
+        }
+    }
+
+    /** False if a snapshot had brought all of it. */
+    private boolean apply(ApplyTask.Entries task) {
+        int covered = task.state.covered(task.entries);
+        List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
+        Applied[] results = task.state.apply(fresh, pulse::beat);
+        metrics.applied(results.length);
+        List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);
+        for (int i = 0; i < results.length; i++) {
+            Waiter waiter = task.waiters[covered + i];
+            if (waiter == null) {
+                continue;
+            }
+            if (waiter instanceof WriteCall call && call.kind == EntryKind.COMMAND && isResult(results[i])) {
+                metrics.written();
+                call.succeed(results[i].firstIndex(), results[i].result());
+            } else {
+                rest = rest == null ? new ArrayList<>() : rest;
+                rest.add(new AppliedCall(waiter, results[i].index(), results[i]));
+            }
+        }
+        long last = task.entries.get(task.entries.size() - 1).index();
+        if (rest != null) {
+            loop.offer(new LoopEvent.Applied(task.group, last, rest));
+        } else if (loop.leave(new LoopEvent.Applied(task.group, last, List.of())) && task.state.awaited()) {
+            loop.ring();
+        }
+        return covered < task.entries.size();
+    }
+
+    /** What came of these nobody knows here; whoever waits asks again under the same id. */
+    private static List<AppliedCall> passed(ApplyTask.Entries task, int covered) {
+        List<AppliedCall> all = new ArrayList<>();
+        for (int i = 0; i < covered; i++) {
+            Waiter waiter = task.waiters[i];
+            if (waiter != null) {
+                Entry entry = task.entries.get(i);
+                all.add(new AppliedCall(waiter, entry.index(), Applied.unseen(entry)));
+            }
+        }
+        return all;
+    }
+
+    private static boolean isResult(Applied result) {
+        return result.kind() == Applied.Kind.RESULT || result.kind() == Applied.Kind.DUPLICATE;
+    }
+
+    @Override
+    public long stalledNanos(long nowNanos) {
+        return pulse.stalledNanos(nowNanos);
+    }
+
+    @Override
+    public void idle(long nowNanos) {
+        bell.park(tasks, snapshotWaits ? COURIER_NANOS : Math.min(WAIT_NANOS, snapshots.intervalNanos()));
+    }
+}

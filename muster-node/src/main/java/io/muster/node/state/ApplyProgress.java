@@ -1,0 +1,76 @@
+package io.muster.node.state;
+
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.LongSupplier;
+
+/**
+ * When an applier has last got further. One turn of it may read a state of many gigabytes, or apply a long log: without
+ * this it would pass for stuck, and whoever restarts such a node lets it begin anew, for ever. A command or a state
+ * machine that hangs makes no beat. Beaten by the applier, felt by any thread.
+ */
+public final class ApplyProgress {
+    private final LongSupplier nanoTime;
+    private volatile long last;
+
+    public ApplyProgress(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.last = nanoTime.getAsLong();
+    }
+
+    /** The time by its clock, on any thread. */
+    long now() {
+        return nanoTime.getAsLong();
+    }
+
+    /** Something is done; returns the time. */
+    long beat() {
+        long now = nanoTime.getAsLong();
+        last = now;
+        return now;
+    }
+
+    long stalledNanos(long nowNanos) {
+        return Math.max(0, nowNanos - last);
+    }
+
+    /** A stream that beats with each piece that comes. */
+    InputStream with(InputStream in) {
+        return new FilterInputStream(in) {
+            @Override
+            public int read() throws IOException {
+                beat();
+                return in.read();
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                int count = in.read(target, offset, length);
+                if (count > 0) {
+                    beat();
+                }
+                return count;
+            }
+        };
+    }
+
+    /** A stream that beats with each piece that goes. */
+    OutputStream with(OutputStream out) {
+        return new FilterOutputStream(out) {
+            @Override
+            public void write(int single) throws IOException {
+                out.write(single);
+                beat();
+            }
+
+            @Override
+            public void write(byte[] source, int offset, int length) throws IOException {
+                out.write(source, offset, length);
+                beat();
+            }
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package io.muster.node.state;
+
+import io.muster.duty.Mailbox;
+import io.muster.node.call.Waiter;
+import io.muster.raft.Entry;
+import io.muster.raft.SnapshotMark;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the loop asks of the applier, in this order. */
+public abstract sealed class ApplyTask extends Mailbox.Item {
+    final int group;
+    final GroupStateMachine state;
+
+    private ApplyTask(int group, GroupStateMachine state) {
+        this.group = group;
+        this.state = state;
+    }
+
+    /** Committed entries, with whoever waits for each. */
+    public static final class Entries extends ApplyTask {
+        final List<Entry> entries;
+        /** One place for each entry, null where nobody on this node waits. */
+        final @Nullable Waiter[] waiters;
+
+        public Entries(int group, GroupStateMachine state, List<Entry> entries, @Nullable Waiter[] waiters) {
+            super(group, state);
+            this.entries = entries;
+            this.waiters = waiters;
+        }
+    }
+
+    /** The group is no more. */
+    public static final class Forget extends ApplyTask {
+        public Forget(int group, GroupStateMachine state) {
+            super(group, state);
+        }
+    }
+
+    /** A snapshot of this node's disk takes the place of the state. */
+    public static final class Restore extends ApplyTask {
+        final SnapshotMark mark;
+
+        public Restore(int group, GroupStateMachine state, SnapshotMark mark) {
+            super(group, state);
+            this.mark = mark;
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package io.muster.node.state;
+
+import io.muster.ApplyHaltedException;
+import io.muster.CallInterruptedException;
+import io.muster.ReadTimeoutException;
+import io.muster.apply.Applied;
+import io.muster.apply.ApplyLimits;
+import io.muster.apply.ReplicatedState;
+import io.muster.apply.UnreadableStateException;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one group, and the lock that keeps reads and applies apart: the applier holds it alone, readers share
+ * it. So a plain {@code HashMap} in a bean is safe. Nobody waits for anything else while holding it.
+ */
+public sealed class GroupStateMachine permits WitnessState {
+    private static final int TURN_ENTRIES = 1024;
+
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final String group;
+    private final CommandHandler handler;
+    // another one after a snapshot was restored
+    private ReplicatedState state;
+    // what a snapshot of the state would stand for; applier only
+    private EntryId last = EntryId.ZERO;
+    private Payload members = Payload.EMPTY;
+    private long leapt;
+    // why the state is of no use any more: an apply or a restore that has failed has left it half done
+    private @Nullable String spoilt;
+    private volatile long applied;
+    private volatile long term;
+    private volatile long duplicates;
+    private volatile int sessions;
+    private volatile boolean awaited;
+    // of the state at one index, so that asking for the status again and again costs nothing
+    private volatile Digest digest;
+
+    /** A fingerprint and the index that it belongs to. */
+    public record Digest(long index, long value) {}
+
+    public GroupStateMachine(String group, CommandHandler handler) {
+        this.group = group;
+        this.handler = handler;
+        this.state = new ReplicatedState(group, handler);
+        this.digest = new Digest(0, state.digest());
+    }
+
+    /** A later snapshot than the replica had asked for is the state: what it hands over on the way there is in it. */
+    void leaps(SnapshotMark to) {
+        leapt = to.last().index();
+    }
+
+    /** Whether a snapshot that is asked for is in the state since it has leapt. Applier only. */
+    boolean covers(long index) {
+        return index <= leapt;
+    }
+
+    /** How many of these entries are in the state since it has leapt. Applier only. */
+    int covered(List<Entry> entries) {
+        long first = entries.getFirst().index();
+        return (int) Math.min(entries.size(), Math.max(0, leapt + 1 - first));
+    }
+
+    /** Whose state it is; only what any thread may ask. */
+    public CommandHandler handler() {
+        return handler;
+    }
+
+    /** Whether this node keeps no state. */
+    public boolean none() {
+        return false;
+    }
+
+    /**
+     * Applies committed entries, in order; what applying gave comes back in the same order. Readers get a chance in
+     * between, also while a long log is replayed. Applier only.
+     *
+     * @param beat called for each
+     */
+    public Applied[] apply(List<Entry> entries, Runnable beat) {
+        Applied[] results = new Applied[entries.size()];
+        for (int from = 0; from < results.length; from += TURN_ENTRIES) {
+            lock.writeLock().lock();
+            try {
+                int to = Math.min(results.length, from + TURN_ENTRIES);
+                for (int i = from; i < to; i++) {
+                    beat.run();
+                    Entry entry = entries.get(i);
+                    results[i] = state.apply(entry);
+                    last = entry.id();
+                    members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
+                }
+                publish();
+            } catch (RuntimeException | Error e) {
+                spoilt = e.toString();
+                throw e;
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }
+        return results;
+    }
+
+    private void publish() {
+        term = last.term();
+        applied = state.applied();
+        duplicates = state.duplicates();
+        sessions = state.openSessions();
+    }
+
+    /** Who the members are as of the entry that was applied last. Applier only. */
+    public Payload members() {
+        return members;
+    }
+
+    /** What a snapshot of the state as it is now stands for. Applier only, and only after an entry was applied. */
+    SnapshotMark mark() {
+        return new SnapshotMark(last, members);
+    }
+
+    /** Why the state cannot be written; null if it can. */
+    @Nullable
+    String unsavable() {
+        return state.unsavable();
+    }
+
+    /** Takes hold of the state, to be written while entries are applied; null if it cannot be done. Applier only. */
+    @Nullable
+    StateWriter freeze() {
+        return state.freeze();
+    }
+
+    /** Writes the state. Applier only: nothing is applied meanwhile, and readers go on. */
+    void save(OutputStream out) throws IOException {
+        state.save(out);
+    }
+
+    /**
+     * Replaces the state by a snapshot. Applier only.
+     *
+     * @throws ApplyHaltedException if this build cannot read it
+     * @throws SnapshotDamagedException if nobody could
+     * @throws IllegalStateException if the snapshot holds the state after another entry
+     */
+    void restore(SnapshotMark mark, InputStream in) throws IOException {
+        lock.writeLock().lock();
+        try {
+            ReplicatedState restored = load(mark, in);
+            if (restored.applied() != mark.last().index()) {
+                throw new IllegalStateException("the snapshot of " + mark.last() + " of group " + group
+                        + " holds the state after entry " + restored.applied());
+            }
+            state = restored;
+            last = mark.last();
+            members = mark.members();
+            publish();
+        } catch (IOException | RuntimeException | Error e) {
+            spoilt = e.toString();
+            throw e;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** A newer build may have written it: then this one stops there, as at a command that it does not know. */
+    private ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
+        try {
+            return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);
+        } catch (UnreadableStateException e) {
+            if (e.getCause() instanceof SnapshotDamagedException damaged) {
+                // no other build could read it either
+                throw damaged;
+            }
+            String text = "this build cannot read the snapshot of group " + group + ": " + e.getMessage();
+            ApplyHaltedException halted = new ApplyHaltedException(mark.last().index(), text, null);
+            halted.initCause(e);
+            throw halted;
+        }
+    }
+
+    /**
+     * Runs a query while nothing is applied, on the caller's thread.
+     *
+     * @param nanos longest time to wait; only a command that does not end makes a reader wait for long
+     * @throws ReadTimeoutException if a command was being applied all the time
+     * @throws ApplyHaltedException if the state is of no use any more
+     */
+    public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
+        try {
+            // never without a time: that would overtake an applier that waits, and readers could keep it out for ever
+            if (!lock.readLock().tryLock(nanos, TimeUnit.NANOSECONDS)) {
+                throw new ReadTimeoutException("a command is being applied and does not end; index " + applied
+                        + " is the last one that is applied");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        }
+        try {
+            if (spoilt != null) {
+                throw new ApplyHaltedException(applied + 1, spoilt, null);
+            }
+            return query.get();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    public long applied() {
+        return applied;
+    }
+
+    /** Term of the entry that was applied last. */
+    public long term() {
+        return term;
+    }
+
+    /**
+     * Whether the loop has to hear at once of what is applied. It looks for news once more after it has said so, and
+     * the applier asks after it has left them: so one of the two notices.
+     */
+    boolean awaited() {
+        return awaited;
+    }
+
+    public void awaited(boolean now) {
+        if (awaited != now) {
+            awaited = now;
+        }
+    }
+
+    public long duplicates() {
+        return duplicates;
+    }
+
+    public int sessions() {
+        return sessions;
+    }
+
+    /**
+     * The fingerprint of the state, with its index; never waits for a running batch, but may be of an earlier index.
+     */
+    public Digest digest() {
+        Digest known = digest;
+        if (known.index == applied || !lock.readLock().tryLock()) {
+            return known;
+        }
+        try {
+            Digest fresh = new Digest(state.applied(), state.digest());
+            digest = fresh;
+            return fresh;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+}

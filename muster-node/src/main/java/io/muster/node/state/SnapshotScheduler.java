@@ -1,0 +1,266 @@
+package io.muster.node.state;
+
+import io.muster.MusterConfig;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Mailbox;
+import io.muster.log.NoSpaceException;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.snapshots.SnapshotProgress;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.snapshots.SnapshotWorker;
+import io.muster.raft.Entry;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.StateWriter;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the state of a group is written out, and sees to it: so that a start need not apply the whole history,
+ * and the log can begin later. A state that can be frozen is written by the courier while commands go on; any other one
+ * is written here, between two commands, and only made durable there.
+ *
+ * <p>Due is whatever comes first: so many entries, so many bytes, so many times the size of the last snapshot, or so
+ * much time with anything new in it. The log belongs to all groups, and one that is hardly written would hold what the
+ * others write: so a snapshot is also due once all of them have written much since the last one. Behind it no more
+ * stays for followers than came since the one before, and a group without anything new lets go of that, too.
+ *
+ * <p>A witness writes heads without a state, and its log is all that it can help others with. So there the size of the
+ * last one says nothing, and everything that has come since then stays in the log.
+ */
+@ConfinedTo("apply")
+public final class SnapshotScheduler {
+    /** Below this a log is not worth a snapshot, however small the state is. */
+    private static final long RATIO_BYTES_MIN = 16L << 20;
+    /** Most states of one applier that are held for the courier at a time: each may take some megabytes. */
+    private static final int UNDERWAY_MAX = 2;
+    /** How many times the bytes after which a group is written out all groups may write meanwhile. */
+    private static final int OTHERS = 4;
+
+    /** What has come since the last snapshot of a group. */
+    private static final class Due {
+        private final GroupStateMachine state;
+        private final SnapshotProgress progress;
+
+        private long entries;
+        private long bytes;
+        private long since;
+        /** What the log of all groups had written then. */
+        private long logged;
+
+        Due(GroupStateMachine state, SnapshotProgress progress) {
+            this.state = state;
+            this.progress = progress;
+        }
+
+        /** From here on it counts anew. */
+        private void begin(long now, long written) {
+            entries = 0;
+            bytes = 0;
+            since = now;
+            progress.endedAt = now;
+            logged = written;
+        }
+
+        /**
+         * Whether one is under way, or no more time has passed since the last one than that took: whoever fetches it
+         * would find it gone if the next one followed at once, and nobody would ever get one of a large state.
+         */
+        private boolean occupies(long now) {
+            return progress.underway || now - progress.endedAt < progress.endedAt - since;
+        }
+    }
+
+    private final SnapshotStore store;
+    private final MusterConfig.Snapshots config;
+    private final Mailbox<SnapshotTask> courier;
+    private final Mailbox<LoopEvent> loop;
+    private final NodeMetrics metrics;
+    private final LongSupplier logged;
+    private final ApplyProgress pulse;
+    /** Bytes of the last snapshots of all groups here, when somebody looked last. */
+    private long sizes;
+
+    private final TreeMap<Integer, Due> groups = new TreeMap<>();
+    /** Groups that are no more, and that the courier has not heard of. */
+    private final ArrayDeque<Integer> gone = new ArrayDeque<>();
+
+    /**
+     * For one applier.
+     *
+     * @param logged bytes that the log of all groups has written so far
+     * @param pulse of that applier
+     */
+    public SnapshotScheduler(
+            SnapshotStore store,
+            MusterConfig.Snapshots config,
+            Mailbox<SnapshotTask> courier,
+            Mailbox<LoopEvent> loop,
+            NodeMetrics metrics,
+            LongSupplier logged,
+            ApplyProgress pulse) {
+        this.store = store;
+        this.config = config;
+        this.courier = courier;
+        this.loop = loop;
+        this.metrics = metrics;
+        this.logged = logged;
+        this.pulse = pulse;
+    }
+
+    /** After so much time something may be due in a group that nobody calls. */
+    long intervalNanos() {
+        return config.interval().toNanos();
+    }
+
+    private Due of(int group, GroupStateMachine state, long now) {
+        Due known = groups.get(group);
+        if (known == null) {
+            known = new Due(state, new SnapshotProgress(metrics, pulse::now));
+            known.begin(now, logged.getAsLong());
+            groups.put(group, known);
+        }
+        return known;
+    }
+
+    /** Entries were applied. */
+    void applied(ApplyTask.Entries task, long now) {
+        Due due = of(task.group, task.state, now);
+        due.entries += task.entries.size();
+        due.bytes += Entry.bytes(task.entries);
+        if (!due.occupies(now) && large(due) && room() > 0) {
+            takeTimed(task.group, due, now);
+        }
+    }
+
+    private boolean large(Due due) {
+        boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
+        return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
+    }
+
+    /** A snapshot has taken the place of the state: one of another node, or that from which a start goes on. */
+    void restored(int group, GroupStateMachine state, SnapshotMark mark, long now) {
+        Due due = of(group, state, now);
+        due.begin(now, logged.getAsLong());
+        due.progress.tail = mark;
+    }
+
+    /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
+    void forget(int group) {
+        groups.remove(group);
+        gone.addLast(group);
+    }
+
+    /**
+     * Time has passed.
+     *
+     * @return whether a snapshot is due that has to wait until the courier is done with the last one
+     */
+    boolean look(long now) {
+        while (!gone.isEmpty() && courier.offer(new SnapshotTask.Forget(gone.getFirst()))) {
+            gone.removeFirst();
+        }
+        boolean waits = false;
+        int room = room();
+        long written = logged.getAsLong();
+        // whoever has much to write out does so more rarely: else the snapshots of all would outweigh the log
+        long others = Math.max(OTHERS * config.bytes(), config.logRatio() * sizes);
+        long held = 0;
+        for (var each : groups.entrySet()) {
+            Due due = each.getValue();
+            held += due.progress.size;
+            boolean large = large(due);
+            boolean overdue = written - due.logged >= others
+                    || now - due.since >= config.interval().toNanos();
+            if (due.occupies(now)) {
+                waits |= large;
+                continue;
+            }
+            SnapshotMark tail = due.progress.tail;
+            if (due.entries > 0 && (large || overdue)) {
+                if (room > 0) {
+                    room--;
+                    takeTimed(each.getKey(), due, now);
+                } else {
+                    waits = true;
+                }
+            } else if (due.entries == 0 && overdue && tail != null) {
+                due.progress.tail = null;
+                loop.offer(new LoopEvent.SnapshotTaken(each.getKey(), tail, 0));
+            }
+        }
+        sizes = held;
+        return waits;
+    }
+
+    /** The commands of all groups of this applier wait meanwhile. */
+    private void takeTimed(int group, Due due, long now) {
+        long began = pulse.beat();
+        take(group, due, now);
+        metrics.paused(pulse.beat() - began);
+    }
+
+    private void take(int group, Due due, long now) {
+        due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
+        due.begin(now, logged.getAsLong());
+        if (due.state.unsavable() != null) {
+            return;
+        }
+        SnapshotMark mark = due.state.mark();
+        // what was not saved must not shorten the log
+        due.progress.tail = null;
+        due.progress.underway = true;
+        try {
+            StateWriter frozen = due.state.freeze();
+            if (frozen != null) {
+                // a courier with so much to do gets it the next time
+                if (!courier.offer(new SnapshotTask.Save(group, mark, due.progress, frozen))) {
+                    due.progress.end();
+                }
+                return;
+            }
+        } catch (RuntimeException e) {
+            SnapshotWorker.notTaken(group, mark, due.progress, e);
+            return;
+        }
+        SnapshotWriter writer = written(group, mark, due);
+        if (writer != null && !courier.offer(new SnapshotTask.Finish(group, mark, due.progress, writer))) {
+            due.progress.end();
+            SnapshotWorker.giveUp(writer);
+        }
+    }
+
+    /** Writes a state that cannot be taken hold of; null if that did not go well. */
+    private @Nullable SnapshotWriter written(int group, SnapshotMark mark, Due due) {
+        SnapshotWriter writer;
+        try {
+            writer = store.write(group, mark);
+        } catch (NoSpaceException e) {
+            SnapshotWorker.demandFull(e);
+            SnapshotWorker.notTaken(group, mark, due.progress, e);
+            return null;
+        }
+        try {
+            due.state.save(pulse.with(writer));
+            return writer;
+        } catch (IOException | RuntimeException e) {
+            SnapshotWorker.giveUp(writer);
+            SnapshotWorker.notTaken(group, mark, due.progress, e);
+            return null;
+        }
+    }
+
+    /** How many more states may be held beside the present ones. */
+    private int room() {
+        int room = UNDERWAY_MAX;
+        for (Due due : groups.values()) {
+            room -= due.progress.underway ? 1 : 0;
+        }
+        return room;
+    }
+}

@@ -1,0 +1,93 @@
+package io.muster.node.state;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.NotReadyException;
+import io.muster.apply.Applied;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import java.io.InputStream;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a witness has in place of a state: up to where the log is committed, and who the members were there. Its
+ * snapshots are heads without a body, so that its log can begin later like any other.
+ */
+public final class WitnessState extends GroupStateMachine {
+    private static final Applied[] NOTHING = {};
+
+    private EntryId last = EntryId.ZERO;
+    private Payload members = Payload.EMPTY;
+    private volatile long passed;
+    private volatile long term;
+
+    public WitnessState(String group) {
+        super(group, CommandHandler.NONE);
+    }
+
+    @Override
+    public boolean none() {
+        return true;
+    }
+
+    /** Passes them by. Nobody waits for what comes of them: a witness takes no commands into the log. */
+    @Override
+    public Applied[] apply(List<Entry> entries, Runnable beat) {
+        for (Entry entry : entries) {
+            members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
+        }
+        if (!entries.isEmpty()) {
+            // a later head may have overtaken all of them
+            reached(entries.getLast().id());
+        }
+        return NOTHING;
+    }
+
+    private void reached(EntryId entry) {
+        last = entry;
+        term = entry.term();
+        passed = entry.index();
+    }
+
+    @Override
+    SnapshotMark mark() {
+        return new SnapshotMark(last, members);
+    }
+
+    @Override
+    StateWriter freeze() {
+        return out -> {};
+    }
+
+    @Override
+    void restore(SnapshotMark mark, InputStream in) {
+        members = mark.members();
+        reached(mark.last());
+    }
+
+    @Override
+    public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
+        throw new NotReadyException(Phase.RUNNING, "this node is a witness and holds no state; read at another", null);
+    }
+
+    @Override
+    public long applied() {
+        return passed;
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public Digest digest() {
+        return new Digest(passed, 0);
+    }
+}

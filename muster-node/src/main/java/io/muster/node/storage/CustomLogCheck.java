@@ -1,0 +1,85 @@
+package io.muster.node.storage;
+
+import io.muster.DataDirectory;
+import io.muster.DataDirectory.Finding;
+import io.muster.DataDirectory.Meaning;
+import io.muster.log.LogDamagedException;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogStore;
+import io.muster.raft.Entry;
+import io.muster.raft.TermRuns;
+import io.muster.spi.Storage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Looks through a log that an application brings, entry by entry: nobody but its maker knows what lies below. */
+final class CustomLogCheck {
+    private static final long READ_BYTES = 1 << 20;
+
+    private final LogStore log;
+    private final String name;
+
+    /**
+     * Reads nothing yet.
+     *
+     * @param log open
+     * @param storage who brings it
+     */
+    CustomLogCheck(LogStore log, Storage storage) {
+        this.log = log;
+        this.name = storage.getClass().getName();
+    }
+
+    /** Reads everything back; behind which entry the log of each group begins. */
+    Map<Integer, Long> check(List<Finding> findings) {
+        Map<Integer, Long> bases = new TreeMap<>();
+        for (int group : log.groups()) {
+            bases.put(group, log.restored(group).terms().base().index());
+            try {
+                read(group, entry -> {});
+            } catch (LogDamagedException e) {
+                findings.add(new Finding(Meaning.LOST, e.file(), e.offset(), e.what()));
+            } catch (LogFailedException e) {
+                boolean damaged = e.getCause() instanceof LogDamagedException;
+                findings.add(new Finding(
+                        damaged ? Meaning.LOST : Meaning.BLOCKED,
+                        e.file(),
+                        e.offset(),
+                        String.valueOf(e.getMessage())));
+                break; // it answers nothing any more
+            }
+        }
+        return bases;
+    }
+
+    /** Shows every entry, group by group. */
+    void dump(Consumer<? super DataDirectory.Entry> each) {
+        for (int group : log.groups()) {
+            read(
+                    group,
+                    entry -> each.accept(new DataDirectory.Entry(
+                            name,
+                            0,
+                            group,
+                            entry.kind().name(),
+                            entry.term(),
+                            entry.index(),
+                            entry.payload().size())));
+        }
+    }
+
+    private void read(int group, Consumer<Entry> each) {
+        TermRuns terms = log.restored(group).terms();
+        long next = terms.base().index() + 1;
+        while (next <= terms.lastIndex()) {
+            List<Entry> some = log.read(group, next, terms.lastIndex(), READ_BYTES);
+            if (some.isEmpty()) {
+                throw new LogDamagedException(name, 0, 0, "entry " + next + " of group " + group + " is missing");
+            }
+            some.forEach(each);
+            next += some.size();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.muster.node.storage;
+
+import io.muster.MusterConfig;
+import io.muster.log.LogDevice;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.env.NodeMetrics;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Locale;
+
+/**
+ * Warns while there is some room on the disk still, but less than {@code muster.disk.low-watermark}. Apart from what
+ * happens when no segment fits any more: this changes nothing in what the node does, it is for those who can free some
+ * space.
+ */
+public final class DiskSpaceMonitor {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    /** A full disk stops the log, so it is the disk below the log that counts if there are several. */
+    private static final String DIRECTORY = "log";
+    /** Percentage points above the mark where there is room again: else each file that comes and goes would warn. */
+    private static final int CLEAR = 1;
+
+    private final LogDevice files;
+    private final MusterConfig.Storage config;
+    private final NodeHealth health;
+    private final NodeMetrics metrics;
+    private boolean low;
+
+    public DiskSpaceMonitor(LogDevice files, MusterConfig.Storage config, NodeHealth health, NodeMetrics metrics) {
+        this.files = files;
+        this.config = config;
+        this.health = health;
+        this.metrics = metrics;
+    }
+
+    /** Looks at the disk. The status shows what is so now, the log only when that changes. One thread at a time. */
+    void look() {
+        long capacity;
+        long free;
+        try {
+            capacity = files.capacity(DIRECTORY);
+            free = files.room(DIRECTORY);
+        } catch (UncheckedIOException e) {
+            // whoever needs the directory will fail with it, and say so
+            LOG.log(Level.DEBUG, "the room on the disk is not known", e);
+            return;
+        }
+        if (capacity == Long.MAX_VALUE) {
+            metrics.diskFree(free == Long.MAX_VALUE ? -1 : free);
+            return;
+        }
+        // a disk that knows how large it is, and not how much is left, has nothing left
+        judge(free > capacity ? 0 : free, capacity);
+    }
+
+    private void judge(long free, long capacity) {
+        metrics.diskFree(free);
+        boolean before = low;
+        double percent = 100.0 * free / capacity;
+        int mark = config.lowWatermark();
+        low = mark > 0 && percent < (before ? mark + CLEAR : mark);
+        if (!low && !before) {
+            return;
+        }
+        String left = String.format(
+                Locale.ROOT, "%.1f%% of the disk of %s is free, %d MiB", percent, config.dataDirectory(), free >> 20);
+        String warning = "MUSTER-0205 only " + left + ", and muster.disk.low-watermark is " + mark
+                + "%: free some space there before the log needs it";
+        health.lowDisk(low ? warning : null);
+        if (!before) {
+            LOG.log(Level.WARNING, warning);
+        } else if (!low) {
+            LOG.log(Level.INFO, "MUSTER-0205 is over: " + left);
+        }
+    }
+}

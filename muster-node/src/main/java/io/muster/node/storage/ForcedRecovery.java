@@ -1,0 +1,182 @@
+package io.muster.node.storage;
+
+import io.muster.DataDirectory.Kept;
+import io.muster.DataDirectory.NewCluster;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogDevice;
+import io.muster.log.LogIdentity;
+import io.muster.log.LogIdentity.Successor;
+import io.muster.log.LogOptions;
+import io.muster.log.LogOwner;
+import io.muster.log.LogStore;
+import io.muster.log.SegmentedLog;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.node.peer.NodeMetadataFile;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.HardState;
+import io.muster.raft.Membership;
+import io.muster.raft.Restored;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Write;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.spi.Storage;
+import io.muster.wire.ClusterId;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a new cluster of the data of one node, which is its only voter. In this order, so that a crash leaves the old
+ * cluster, the new one, or something that no node starts from and the next call finishes:
+ *
+ * <ol>
+ *   <li>The identity names the new cluster, and says that it is not complete. From here on no old member talks with
+ *       this node.
+ *   <li>Each group gets one more entry, in a later term than the old cluster can have had: the configuration with
+ *       this node alone. It commits itself and all before it.
+ *   <li>The diary forgets whom the node has met: whoever comes with an old id is a new one.
+ *   <li>The identity says that the new cluster is complete.
+ * </ol>
+ */
+public final class ForcedRecovery {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    /** The disk may be almost full, and little is written; still enough for 16,000 groups. */
+    private static final int SEGMENT_BYTES = 4 << 20;
+    /** More than the lost majority can have been ahead: no fencing token of before may be larger than a new one. */
+    private static final long TERMS = 1L << 20;
+
+    private final LogDevice device;
+    private final LogIdentity known;
+    private final RandomGenerator random;
+    private final NodeEnvironment surroundings;
+
+    /**
+     * Reads and changes nothing yet.
+     *
+     * @param device the files of a locked directory in which nothing is damaged
+     * @param known its identity
+     */
+    ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment surroundings) {
+        this.device = device;
+        this.known = known;
+        this.random = surroundings.random();
+        this.surroundings = surroundings;
+    }
+
+    /** What has to be said before anything is done. */
+    static String confirmation(LogIdentity known) {
+        return known.owner().nodeId() + " goes on alone";
+    }
+
+    /** What an operator reads in the status of the node from then on; null if its cluster was made as usual. */
+    public static @Nullable String warning(@Nullable LogIdentity known) {
+        Successor successor = known == null ? null : known.successor();
+        return known == null || successor == null
+                ? null
+                : "MUSTER-0606 this cluster was made of the data of '"
+                        + known.owner().nodeId() + "' alone at "
+                        + Instant.ofEpochMilli(successor.madeAtMillis()) + ", when cluster "
+                        + id(successor.givenUp().getLast())
+                        + " had lost its majority: writes that this node had not received are lost";
+    }
+
+    /** The clusters that were given up with these data. */
+    public static List<ClusterId> givenUp(@Nullable LogIdentity known) {
+        Successor successor = known == null ? null : known.successor();
+        return successor == null
+                ? List.of()
+                : successor.givenUp().stream().map(ForcedRecovery::id).toList();
+    }
+
+    private static ClusterId id(UUID uuid) {
+        return new ClusterId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+    }
+
+    /**
+     * Does it.
+     *
+     * @param storage may bring log and snapshots
+     * @param directory where they may lie
+     */
+    NewCluster goOn(Storage storage, Path directory) {
+        LogOwner owner = known.owner();
+        UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
+        IdentityFile identity =
+                IdentityFile.openOrCreate(device, owner, known.blockBytes(), random, surroundings.clock());
+        List<Kept> kept = new ArrayList<>();
+        try (LogStore log = storage.log(owner, directory).orElseGet(() -> segments(identity));
+                SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device)) {
+            NodeMetadataFile diary = NodeMetadataFile.open(device, NodeMetadata.fresh(random.nextLong() | 1, false));
+            if (diary.diary().witness()) {
+                throw NodeStorage.rejected(
+                        "'" + owner.nodeId() + "' is a witness and holds no state: take the data of another node");
+            }
+            NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), diary, snapshots, null);
+            SortedSet<Integer> groups = log.groups();
+            groups.addAll(snapshots.groups());
+            List<Write> unit = new ArrayList<>();
+            long data = diary.diary().data();
+            groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, unit)));
+            if (kept.stream().allMatch(group -> group.lastIndex() == 0)) {
+                throw NodeStorage.rejected(
+                        "'" + owner.nodeId() + "' holds no entry of any group: take the data of another node");
+            }
+            Successor successor =
+                    known.succeededBy(cluster, surroundings.clock().millis());
+            identity.succeed(successor);
+            log.write(unit);
+            log.force();
+            diary.write(new NodeMetadata(data, diary.diary().starts(), false, false, Map.of()));
+            identity.succeed(successor.completed());
+        }
+        NewCluster made =
+                new NewCluster(id(cluster).toString(), id(known.clusterId()).toString(), kept);
+        LOG.log(Level.WARNING, () -> "MUSTER-0606 node " + owner.nodeId() + ": " + made);
+        return made;
+    }
+
+    private LogStore segments(IdentityFile identity) {
+        LogOptions options = new LogOptions(SEGMENT_BYTES, known.blockBytes(), true);
+        return SegmentedLog.open(device, identity, options, random, surroundings.clock());
+    }
+
+    private Kept leadAlone(int group, Restored held, long data, List<Write> unit) {
+        SnapshotMark snapshot = held.snapshot();
+        EntryId last = held.terms().last();
+        if (snapshot != null
+                && snapshot.last().index() > held.terms().base().index()
+                && !held.terms().holds(snapshot.last())) {
+            // it was fetched, and the log had not heard of it yet
+            last = snapshot.last();
+            unit.add(new Write.CompactPrefix(group, 1, last));
+        }
+        HardState hard = held.hardState();
+        long term = Math.max(hard.term(), last.term()) + TERMS;
+        long index = last.index() + 1;
+        String id = known.owner().nodeId();
+        long self = known.owner().nodeKey();
+        Membership alone = Membership.of(List.of(new Membership.Member(
+                self,
+                Membership.Standing.VOTER,
+                false,
+                MemberInfo.of(id).withData(data).encode())));
+        unit.add(new Write.Append(group, 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone.encode()))));
+        unit.add(new Write.SaveHardState(group, 3, new HardState(term, self, index)));
+        long committed =
+                Math.max(hard.commit(), snapshot == null ? 0 : snapshot.last().index());
+        return new Kept(group, last.index(), last.term(), committed);
+    }
+}

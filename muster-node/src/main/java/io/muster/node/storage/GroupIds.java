@@ -1,0 +1,56 @@
+package io.muster.node.storage;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/**
+ * The numbers of groups in records and frames. They follow from the names alone, so that nodes agree on them without
+ * having talked: 1 is the default group, 2 the {@code GroupCatalog}, others get a number above {@value #RESERVED}. Groups
+ * that are created at run time have numbers below 0, which the catalogue gives.
+ */
+public final class GroupIds {
+    /** Name of the group that replicates the list of groups created at run time. */
+    public static final String CATALOG_NAME = "muster-groups";
+
+    private static final int DEFAULT = 1;
+    private static final int CATALOGUE = 2;
+    private static final int RESERVED = 1024;
+
+    private GroupIds() {}
+
+    /** Id of each name, in the same order. */
+    public static Map<String, Integer> of(Collection<String> names) {
+        Map<String, Integer> ids = new LinkedHashMap<>();
+        Map<Integer, String> taken = new HashMap<>();
+        for (String name : names) {
+            int id = idOf(name);
+            String other = taken.put(id, name);
+            if (other != null) {
+                throw new DeploymentRejectedException(List.of("MUSTER-1015 groups '" + name + "' and '" + other
+                        + "' have the same number; rename one of them"));
+            }
+            ids.put(name, id);
+        }
+        return ids;
+    }
+
+    /** Number of a group that runs as long as the node. */
+    static int idOf(String name) {
+        if (name.equals(MusterNode.DEFAULT_GROUP)) {
+            return DEFAULT;
+        }
+        if (name.equals(CATALOG_NAME)) {
+            return CATALOGUE;
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(name.getBytes(StandardCharsets.UTF_8));
+        return RESERVED + (int) (crc.getValue() % (Integer.MAX_VALUE - RESERVED)) + 1;
+    }
+}

@@ -1,0 +1,100 @@
+package io.muster.node.storage;
+
+import io.muster.node.peer.MemberInfo;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Membership;
+import io.muster.wire.ClusterId;
+import io.muster.wire.NodeKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The founders of a cluster by id. Their ids are all that the first CONFIG entry says of them, so that all of them
+ * write the same bytes without having talked to each other. From then on the log says who the members are.
+ *
+ * @param ids key of each voter and its id, in the order of the ids
+ */
+public record InitialVoters(Map<Long, String> ids) {
+    private static final int VOTERS_MAX = 99;
+
+    /** Copies, in the order of the ids. */
+    public InitialVoters {
+        TreeMap<String, Long> sorted = new TreeMap<>();
+        ids.forEach((key, id) -> sorted.put(id, key));
+        if (sorted.isEmpty() || sorted.size() > VOTERS_MAX) {
+            throw new IllegalArgumentException(sorted.size() + " voters: a cluster has 1 to " + VOTERS_MAX);
+        }
+        Map<Long, String> ordered = new java.util.LinkedHashMap<>();
+        sorted.forEach((id, key) -> ordered.put(key, id));
+        ids = Collections.unmodifiableMap(ordered);
+    }
+
+    public static InitialVoters of(Collection<String> names) {
+        Map<Long, String> ids = new TreeMap<>();
+        for (String name : new TreeSet<>(names)) {
+            String other = ids.put(NodeKey.of(name), name);
+            if (other != null) {
+                throw new IllegalArgumentException(
+                        "node ids '" + name + "' and '" + other + "' have the same key; rename one of them");
+            }
+        }
+        return new InitialVoters(ids);
+    }
+
+    /** The voters of a group that exists already. */
+    static InitialVoters of(Membership group) {
+        Map<Long, String> ids = new TreeMap<>();
+        for (Membership.Member member : group.members()) {
+            if (member.standing() == Membership.Standing.VOTER) {
+                ids.put(member.key(), MemberInfo.of(member).id());
+            }
+        }
+        return new InitialVoters(ids);
+    }
+
+    /** The founders as members, each of which votes. */
+    public Membership membership() {
+        List<Membership.Member> members = new ArrayList<>();
+        ids.forEach((key, id) -> members.add(new Membership.Member(
+                key, Membership.Standing.VOTER, false, MemberInfo.of(id).encode())));
+        return Membership.of(members);
+    }
+
+    /** The first entry of every log: who may vote. */
+    Entry first() {
+        return new Entry(1, 1, EntryKind.CONFIG, membership().encode());
+    }
+
+    /**
+     * The id of a cluster with these founders. Every founder computes the same one; a cluster with other founders or
+     * another name gets another one.
+     */
+    public ClusterId clusterId(String clusterName) {
+        MessageDigest sha;
+        try {
+            sha = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform must have SHA-256", e);
+        }
+        add(sha, clusterName);
+        ids.values().forEach(id -> add(sha, id));
+        ByteBuffer digest = ByteBuffer.wrap(sha.digest());
+        return new ClusterId(digest.getLong(), digest.getLong());
+    }
+
+    private static void add(MessageDigest sha, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        sha.update(ByteBuffer.allocate(4).putInt(0, bytes.length));
+        sha.update(bytes);
+    }
+}

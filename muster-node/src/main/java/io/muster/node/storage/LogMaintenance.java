@@ -1,0 +1,76 @@
+package io.muster.node.storage;
+
+import io.muster.StorageException;
+import io.muster.duty.Bell;
+import io.muster.duty.Duty;
+import io.muster.log.LogDamagedException;
+import io.muster.log.LogStore;
+import io.muster.log.NoSpaceException;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/**
+ * Slow disk work that nobody may wait for: makes the next segment of the log ready before it is needed, reads what the
+ * start has not read, and looks how much room is left.
+ */
+public final class LogMaintenance implements Duty {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final long PERIOD_NANOS = 1_000_000_000L;
+
+    private final LogStore log;
+    private final Bell bell = new Bell();
+    private final NodeHealth health;
+    private final DiskSpaceMonitor watermark;
+
+    public LogMaintenance(LogStore log, NodeHealth health, DiskSpaceMonitor watermark) {
+        this.log = log;
+        this.health = health;
+        this.watermark = watermark;
+    }
+
+    public Bell bell() {
+        return bell;
+    }
+
+    @Override
+    public String name() {
+        return "muster-bg";
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+        watermark.look();
+        try {
+            log.prepare();
+            health.nextSegment();
+        } catch (UncheckedIOException e) {
+            boolean full = e instanceof NoSpaceException;
+            String why = (full
+                            ? "no room for another log segment: free some space there"
+                            : "the next log segment cannot be made")
+                    + ". When the present segment is nearly full this node lets others lead and takes no commands; it"
+                    + " is tried again every second (" + e.getMessage() + ")";
+            boolean known = health.noSegment() != null;
+            health.noSegment(full ? StorageException.Reason.DISK_FULL : StorageException.Reason.FAILED, why);
+            if (!known) {
+                LOG.log(Level.WARNING, health.noSegment());
+            }
+        } catch (LogDamagedException e) {
+            String what = "MUSTER-0203 " + e.file() + " at offset " + e.offset() + ": " + e.what()
+                    + ". Nothing that this node says to others stands on these bytes, so it goes on. Look at the disk,"
+                    + " then restart this node while the others are well: it gets its data from them again";
+            LOG.log(Level.WARNING, what);
+            health.damaged(what);
+        }
+        // a log that has failed stops the node from here: the log thread may have nothing to write, and never meet it
+        return 0;
+    }
+
+    @Override
+    public void idle(long nowNanos) {
+        bell.park(PERIOD_NANOS);
+    }
+}

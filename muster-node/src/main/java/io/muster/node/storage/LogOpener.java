@@ -1,0 +1,167 @@
+package io.muster.node.storage;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.apply.Envelope;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogIdentity;
+import io.muster.log.LogOptions;
+import io.muster.log.LogOwner;
+import io.muster.log.LogStore;
+import io.muster.log.SegmentedLog;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.raft.HardState;
+import io.muster.raft.Restored;
+import io.muster.spi.Storage;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the log of a node together with the identity of its data directory: segments, or what the application brings.
+ * Separate from the rest of the storage since only here it matters which of them it is.
+ *
+ * @param config of the node
+ * @param storage may bring a log
+ * @param directory where the data lie
+ * @param device the files in it
+ * @param random for ids
+ * @param clock for the time of creation
+ */
+record LogOpener(
+        MusterConfig config,
+        Storage storage,
+        Path directory,
+        LogDevice device,
+        RandomGenerator random,
+        InstantSource clock) {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final int BLOCK_BYTES = 512;
+
+    /**
+     * Opens both.
+     *
+     * @param owner who wants to use them
+     * @param known whether the directory has an identity
+     * @param groups ids of the groups
+     * @param diary what the node knows of its past
+     * @throws DeploymentRejectedException if they belong to somebody else, or not together
+     */
+    LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata diary) {
+        LogStore brought = brought(owner);
+        if (brought == null) {
+            IdentityFile identity = identity(owner, known);
+            demandSegments(identity.identity(), diary);
+            return segments(identity);
+        }
+        try {
+            demandTogether(brought, known, groups, diary);
+            identity(owner, known);
+            return brought;
+        } catch (RuntimeException e) {
+            brought.close();
+            throw e;
+        }
+    }
+
+    private @Nullable LogStore brought(LogOwner owner) {
+        try {
+            return storage.log(owner, directory).orElse(null);
+        } catch (LogFailedException e) {
+            throw e.getCause() == null ? NodeStorage.foreign(e) : e;
+        }
+    }
+
+    /** A node that has run has written something, and if that is not here, an application has brought its log. */
+    static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata diary) {
+        boolean wrote = !identity.cleanStop() || identity.cleanBatchSeq() > 0;
+        return diary.starts() > 0
+                && !diary.astray()
+                && !wrote
+                && device.list("log").isEmpty();
+    }
+
+    private void demandSegments(LogIdentity identity, NodeMetadata diary) {
+        if (lacksLog(device, identity, diary)) {
+            throw NodeStorage.rejected("muster.data.dir: " + directory + " belongs to a node that has run with a log"
+                    + " that its application brought, and now brings none. Start it with that storage again, or with an"
+                    + " empty directory: then the node gets its state from the others");
+        }
+    }
+
+    /** A log of somebody else's making does not know the identity beside it, so what the two say is compared here. */
+    private void demandTogether(LogStore brought, boolean known, Collection<Integer> groups, NodeMetadata diary) {
+        boolean empty = true;
+        for (int group : groups) {
+            Restored found = brought.restored(group);
+            empty &= found.terms().lastIndex() == 0 && found.hardState().equals(HardState.INITIAL);
+        }
+        String where = "muster.data.dir: " + directory;
+        String who = storage.getClass().getName();
+        if (!empty && !known) {
+            throw NodeStorage.rejected(where + " has no identity, but " + who
+                    + " brings a log with entries or votes: this node may have voted and cannot start as a new one."
+                    + " Restore the directory, or remove the node from the cluster and add it anew with an empty"
+                    + " directory and an empty log");
+        }
+        if (empty && !device.list("log").isEmpty()) {
+            throw NodeStorage.rejected(where + " holds the segments of a log, and " + who
+                    + " brings another one that is empty. Start without it, or with an empty directory: then the node"
+                    + " gets its state from the others");
+        }
+        if (empty && diary.starts() > 0 && !diary.joins() && diary.met().isEmpty()) {
+            throw NodeStorage.rejected(where + " belongs to a node that has run, and " + who
+                    + " brings a log that is empty. It has never met another node that could give it its data again:"
+                    + " restore the log, or empty the directory to begin anew without them");
+        }
+    }
+
+    private IdentityFile identity(LogOwner owner, boolean known) {
+        try {
+            return IdentityFile.openOrCreate(device, owner, BLOCK_BYTES, random, clock);
+        } catch (LogFailedException e) {
+            // what has a cause was refused by the disk, and no configuration would help
+            throw known && e.getCause() == null ? NodeStorage.foreign(e) : e;
+        }
+    }
+
+    private LogStore segments(IdentityFile identity) {
+        LogOptions options = new LogOptions(
+                Math.toIntExact(config.storage().segmentSize()),
+                BLOCK_BYTES,
+                config.storage().fsync() == MusterConfig.Fsync.GROUP);
+        int largest = config.limits().commandSize() + Envelope.OVERHEAD_MAX;
+        if (largest > options.payloadBytesMax()) {
+            throw new DeploymentRejectedException(List.of("MUSTER-1509 muster.log.segment-size: a segment of "
+                    + options.segmentBytes() + " bytes takes records of " + options.payloadBytesMax()
+                    + ", and a command of muster.limits.command-size needs " + largest));
+        }
+        long began = clock.millis();
+        SegmentedLog log = SegmentedLog.open(device, identity, options, random, clock);
+        long kept = log.groups().stream().mapToLong(log::span).max().orElse(0);
+        if (kept > 0) {
+            LOG.log(Level.INFO, () -> opened(kept, clock.millis() - began));
+        }
+        return log;
+    }
+
+    /** The state is not there yet: replaying comes next. */
+    private static String opened(long bytes, long millis) {
+        double mebibytes = bytes / (double) (1 << 20);
+        return String.format(
+                Locale.ROOT,
+                "opened the log: %.1f MiB in %d ms, %.0f MiB/s",
+                mebibytes,
+                millis,
+                mebibytes * 1_000 / Math.max(1, millis));
+    }
+}

@@ -1,0 +1,228 @@
+package io.muster.node.storage;
+
+import io.muster.duty.Bell;
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Duty;
+import io.muster.duty.Mailbox;
+import io.muster.log.LogFullException;
+import io.muster.log.LogStore;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.env.LogSpace;
+import io.muster.node.env.NodeLogger;
+import io.muster.raft.Entry;
+import io.muster.raft.Write;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The only one that writes: what has come in while one force ran becomes the next unit, with one write and one force,
+ * and only then is it reported as durable. So batches grow with the load and nobody waits for company.
+ *
+ * <p>A full disk makes it wait: the unit stays here and is given to the log again every second, while nothing is
+ * acknowledged. Whatever else the log throws ends this duty, and with it the node's part in the cluster: after a failed
+ * force nothing can be proven until a restart has read what is really there.
+ */
+@ConfinedTo("log")
+public final class LogWriter implements Duty {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final long UNIT_BYTES = 1 << 20;
+    private static final long QUIET_NANOS = 1_000_000_000L;
+    private static final long WAIT_NANOS = 60_000_000_000L;
+    private static final int TASKS = 1 << 20;
+
+    private final LogStore log;
+    private final Mailbox<LoopEvent> loop;
+    private final Runnable onSegment;
+    private final Consumer<LogSpace> onRoom;
+    private final Bell bell = new Bell();
+    private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, bell);
+    private final ArrayDeque<LogTask> open = new ArrayDeque<>();
+    private final List<Write> unit = new ArrayList<>();
+    // highest sequence of each group in the unit; more than one group is rare, so a sorted map is cheap
+    private final TreeMap<Integer, Long> sequences = new TreeMap<>();
+    private long lastWrite;
+    private boolean unproven;
+    // without any the unit waits, since the last try
+    private LogSpace room = LogSpace.AMPLE;
+    private long triedAt;
+    private long segments;
+
+    /**
+     * Takes over a log.
+     *
+     * @param loop where to report
+     * @param onSegment told when a segment was begun or is missing, so that the next one gets ready
+     * @param onRoom told when the log has more or less room than before
+     */
+    public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onRoom) {
+        this.log = log;
+        this.loop = loop;
+        this.onSegment = onSegment;
+        this.onRoom = onRoom;
+        this.segments = log.stats().segments();
+    }
+
+    public Bell bell() {
+        return bell;
+    }
+
+    public Mailbox<LogTask> tasks() {
+        return tasks;
+    }
+
+    @Override
+    public String name() {
+        return "muster-log";
+    }
+
+    @Override
+    public int doWork(long nowNanos) {
+        tasks.drain(open::addLast);
+        if (full() && nowNanos - triedAt < QUIET_NANOS) {
+            return 0;
+        }
+        if (full() || !open.isEmpty()) {
+            // one unit a turn: under load there is always more, and a turn that never ends looks like a stuck thread
+            next(nowNanos);
+            return full() || (open.isEmpty() && tasks.isEmpty()) ? 0 : 1;
+        }
+        if (unproven && nowNanos - lastWrite >= QUIET_NANOS) {
+            prove();
+            return 1;
+        }
+        return 0;
+    }
+
+    private void prove() {
+        unproven = false;
+        try {
+            log.mark();
+            // that may have begun a segment
+            has(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
+        } catch (LogFullException e) {
+            // the next unit proves it, when there is room
+            onSegment.run();
+        }
+    }
+
+    /** One unit, or one task that is none. */
+    private void next(long nowNanos) {
+        if (unit.isEmpty()) {
+            // no unit waits for room: else that one is the next
+            LogTask first = open.peekFirst();
+            if (first instanceof LogTask.Fetch fetch) {
+                open.removeFirst();
+                fetch(fetch);
+                return;
+            }
+            if (first instanceof LogTask.Forget gone) {
+                apart(() -> log.forget(gone.group), gone.then, nowNanos);
+                return;
+            }
+            if (first instanceof LogTask.Open begin) {
+                List<Write> writes = begin.writes();
+                apart(() -> log.write(writes), begin.then, nowNanos);
+                return;
+            }
+        }
+        long bytes = 0;
+        while (!full() && bytes < UNIT_BYTES && open.peekFirst() instanceof LogTask.Unit next) {
+            open.removeFirst();
+            bytes += gather(next.writes);
+        }
+        if (!written(() -> log.write(unit), nowNanos)) {
+            return;
+        }
+        force(nowNanos);
+        unit.clear();
+        for (Map.Entry<Integer, Long> durable : sequences.entrySet()) {
+            loop.offer(new LoopEvent.Persisted(durable.getKey(), durable.getValue()));
+        }
+        sequences.clear();
+        long begun = log.stats().segments();
+        if (begun != segments) {
+            segments = begun;
+            onSegment.run();
+        }
+    }
+
+    /** Carries out the next task, and tells of it once that is durable. Without room it stays the next one. */
+    private void apart(Runnable change, Runnable then, long nowNanos) {
+        if (written(change, nowNanos)) {
+            open.removeFirst();
+            force(nowNanos);
+            then.run();
+        }
+    }
+
+    private void force(long nowNanos) {
+        log.force();
+        lastWrite = nowNanos;
+        unproven = true;
+    }
+
+    /** Gives something to the log; false if it has to wait for room. */
+    private boolean written(Runnable change, long nowNanos) {
+        try {
+            change.run();
+            has(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
+        } catch (LogFullException e) {
+            has(LogSpace.NONE);
+            triedAt = nowNanos;
+            onSegment.run();
+        }
+        return !full();
+    }
+
+    private void has(LogSpace now) {
+        if (room != now) {
+            room = now;
+            onRoom.accept(now);
+        }
+    }
+
+    private boolean full() {
+        return room == LogSpace.NONE;
+    }
+
+    private long gather(List<Write> writes) {
+        long bytes = 0;
+        for (int i = 0; i < writes.size(); i++) {
+            Write write = writes.get(i);
+            unit.add(write);
+            sequences.merge(write.group(), write.sequence(), Math::max);
+            if (write instanceof Write.Append append) {
+                bytes += Entry.bytes(append.entries());
+            }
+        }
+        return bytes;
+    }
+
+    private void fetch(LogTask.Fetch fetch) {
+        List<Entry> entries = log.read(fetch.group, fetch.from, fetch.to, fetch.maxBytes);
+        if (!entries.isEmpty()) {
+            loop.offer(new LoopEvent.Fetched(fetch.group, fetch.reader, entries));
+        }
+    }
+
+    @Override
+    public void idle(long nowNanos) {
+        bell.park(tasks, unproven || full() ? QUIET_NANOS : WAIT_NANOS);
+    }
+
+    /** A clean stop if all went well, so that the next start need not doubt the last batch. */
+    @Override
+    public void close() {
+        try {
+            log.close();
+        } catch (RuntimeException e) {
+            LOG.log(Level.WARNING, "MUSTER-0202 the log was not closed in order; it is checked at the next start", e);
+        }
+    }
+}

@@ -1,0 +1,402 @@
+package io.muster.node.storage;
+
+import io.muster.ConfigKeys;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.StorageException;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogDamagedException;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogIdentity;
+import io.muster.log.LogOwner;
+import io.muster.log.LogStore;
+import io.muster.log.MemoryDevice;
+import io.muster.log.MemoryLog;
+import io.muster.log.NoSpaceException;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.node.peer.NodeMetadataFile;
+import io.muster.raft.EntryId;
+import io.muster.raft.Membership;
+import io.muster.raft.Restored;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.spi.Storage;
+import io.muster.wire.ClusterId;
+import io.muster.wire.NodeKey;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node found on its disk, or put there when it was new: identity and log. The first configuration is the first
+ * entry of every log, the same bytes on every founder; from then on the members come from the log alone, whatever is
+ * configured.
+ *
+ * @param letGo lets go of snapshots and directory
+ * @param files the data directory
+ * @param log the open log
+ * @param cluster id of the cluster
+ * @param diary what the node remembers of itself and of others
+ * @param snapshots what covers the beginning of the log
+ * @param identity whose data these are, null if nothing is kept
+ */
+public record NodeStorage(
+        Runnable letGo,
+        LogDevice files,
+        LogStore log,
+        ClusterId cluster,
+        NodeMetadataFile diary,
+        SnapshotStore snapshots,
+        @Nullable LogIdentity identity) {
+    private static final String SNAPSHOTS = "snap";
+    /** Says that the snapshots are not here. */
+    private static final String ELSEWHERE = SNAPSHOTS + "/elsewhere";
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    /** The cluster that this node belongs to already, {@link ClusterId#UNKNOWN} if to none. */
+    public static ClusterId cluster(MusterConfig config, NodeEnvironment surroundings, Storage storage) {
+        Path directory = config.storage().dataDirectory();
+        if (directory == null) {
+            return ClusterId.UNKNOWN;
+        }
+        LogDevice device = made(directory, surroundings);
+        try {
+            return IdentityFile.peek(storage.files(device))
+                    .map(known -> idOf(known.clusterId()))
+                    .orElse(ClusterId.UNKNOWN);
+        } catch (RuntimeException e) {
+            throw translated(e);
+        }
+    }
+
+    /** What a start does first: a path that is wrong is no failure of the disk. */
+    private static LogDevice made(Path directory, NodeEnvironment surroundings) {
+        try {
+            return surroundings.device(directory);
+        } catch (NoSpaceException e) {
+            throw translated(new LogFailedException(directory.toString(), 0, "cannot make the data directory", e));
+        } catch (UncheckedIOException e) {
+            DeploymentRejectedException said = rejected("muster.data.dir: cannot make the directory " + directory + " ("
+                    + e.getMessage() + "): name one that this process may write");
+            said.initCause(e);
+            throw said;
+        }
+    }
+
+    /**
+     * Opens the data directory of a node, and founds its cluster if it is new.
+     *
+     * @param origin where a new node belongs
+     * @param groups ids of the groups
+     * @param surroundings open the directory
+     * @param storage may bring another log, other snapshots or other files
+     * @throws DeploymentRejectedException if the directory is locked or belongs to another node or cluster
+     * @throws StorageException if the log cannot be read
+     */
+    public static NodeStorage open(
+            MusterConfig config,
+            Origin origin,
+            Collection<Integer> groups,
+            NodeEnvironment surroundings,
+            Storage storage) {
+        Path directory = config.storage().dataDirectory();
+        NodeMetadata fresh = NodeMetadata.fresh(surroundings.random().nextLong() | 1, origin.founders() == null);
+        if (directory == null) {
+            if (storage != Storage.STANDARD) {
+                throw new DeploymentRejectedException(List.of("MUSTER-1512 muster.data.dir: '" + ConfigKeys.MEMORY
+                        + "' forgets who this node is, but "
+                        + storage.getClass().getName()
+                        + " may remember its votes: name a directory, or bring no storage"));
+            }
+            LogStore log = surroundings.log(new MemoryLog());
+            LogDevice files = new MemoryDevice();
+            SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
+            new InitialEntries(log, snapshots, groups).write(origin.founders(), false);
+            return new NodeStorage(
+                    () -> {}, files, log, origin.cluster(), NodeMetadataFile.inMemory(fresh), snapshots, null);
+        }
+        Runnable letGo;
+        try {
+            letGo = surroundings.lock(directory);
+        } catch (LogFailedException e) {
+            throw foreign(e);
+        }
+        try {
+            LogDevice device = storage.files(surroundings.device(directory));
+            NodeMetadataFile diary = NodeMetadataFile.open(device, fresh);
+            RandomGenerator random = surroundings.random();
+            LogOpener choice = new LogOpener(config, storage, directory, device, random, surroundings.clock());
+            return open(origin, groups, new Opened(letGo, diary, choice), surroundings);
+        } catch (RuntimeException e) {
+            letGo.run();
+            throw translated(e);
+        }
+    }
+
+    /**
+     * Where a node belongs that is new.
+     *
+     * @param founders voters of the cluster that it founds, null if it joins one
+     * @param cluster id of the cluster
+     */
+    public record Origin(@Nullable InitialVoters founders, ClusterId cluster) {
+        public static Origin founding(InitialVoters founders, String clusterName) {
+            return new Origin(founders, founders.clusterId(clusterName));
+        }
+
+        public static Origin joining(ClusterId cluster) {
+            return new Origin(null, cluster);
+        }
+    }
+
+    private static ClusterId idOf(UUID cluster) {
+        return new ClusterId(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits());
+    }
+
+    private static NodeMetadata next(NodeMetadata diary, boolean other, RandomGenerator random) {
+        NodeMetadata started = diary.started(random.nextLong() | 1);
+        return other ? started.with(random.nextLong() | 1) : started;
+    }
+
+    /** Also the groups that begin later: damage is mended now, or by nobody. Those that are retired are about to go. */
+    private void demandWhole(Collection<Integer> groups, List<String> retired) {
+        TreeSet<Integer> all = new TreeSet<>(groups);
+        all.addAll(log.groups());
+        all.addAll(snapshots.groups());
+        retired.forEach(name -> all.removeIf(id -> OrphanedGroups.goesWith(name, id)));
+        all.forEach(this::restored);
+    }
+
+    private record Opened(Runnable letGo, NodeMetadataFile diary, LogOpener choice) {}
+
+    private static NodeStorage open(
+            Origin origin, Collection<Integer> groups, Opened directory, NodeEnvironment surroundings) {
+        LogDevice device = directory.choice.device();
+        String id = directory.choice.config().node().id();
+        ClusterId computed = origin.cluster();
+        Optional<LogIdentity> known = IdentityFile.peek(device);
+        known.ifPresent(NodeStorage::demandComplete);
+        UUID cluster = known.map(found -> found.owner().clusterId())
+                .orElseGet(() -> new UUID(computed.high(), computed.low()));
+        LogOwner owner = new LogOwner(cluster, id, NodeKey.of(id));
+        LogStore log =
+                surroundings.log(directory.choice.open(owner, known.isPresent(), groups, directory.diary.diary()));
+        SnapshotStore snapshots = null;
+        try {
+            Optional<SnapshotStore> brought = directory.choice.storage().snapshots(owner, directory.choice.directory());
+            snapshots = brought.orElseGet(() -> snapshotFiles(owner, device));
+            ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
+            // of all groups: one that the application has only now has no entries yet
+            boolean empty = log.groups().stream()
+                    .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
+            InitialEntries first = new InitialEntries(log, snapshots, groups);
+            NodeMetadata diary = judged(directory.diary.diary(), empty, first, id);
+            if (diary.resident() && !directory.diary.diary().resident()) {
+                // durable before a group begins by it
+                directory.diary.write(diary);
+            }
+            if (empty && !diary.joins() && !inForce.equals(computed)) {
+                throw rejected("muster.data.dir: the directory was made for another cluster (" + inForce
+                        + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
+            }
+            boolean witness = directory.choice.config().membership().witness();
+            // a diary that is new beside a log was lost, or the first start broke off: it tells nothing of the state
+            if (!empty && diary.starts() > 0 && diary.witness() != witness) {
+                throw rejected("muster.role: "
+                        + (witness
+                                ? "a witness would throw away the state that this directory holds"
+                                : "this directory was kept by a witness, which has no state")
+                        + ". Start with an empty one, and the members take this node in again");
+            }
+            first.write(diary.joins() ? null : origin.founders(), diary.arrives());
+            // without a log these are other data than those that anybody has met
+            NodeMetadata next = next(diary, empty, directory.choice.random());
+            directory.diary.write(next.ofWitness(witness));
+            Runnable letGo = closing(snapshots, directory.letGo);
+            NodeStorage opened =
+                    new NodeStorage(letGo, device, log, inForce, directory.diary, snapshots, known.orElse(null));
+            opened.demandWhole(groups, directory.choice.config().storage().retired());
+            brought.ifPresent(apart -> noteElsewhere(device));
+            return opened;
+        } catch (RuntimeException e) {
+            if (snapshots != null) {
+                closing(snapshots, () -> {}).run();
+            }
+            log.close();
+            throw e;
+        }
+    }
+
+    /** What a diary has to say beside this log. */
+    private static NodeMetadata judged(NodeMetadata found, boolean empty, InitialEntries first, String id) {
+        long self = NodeKey.of(id);
+        boolean founded = !found.joins() && !found.met().isEmpty();
+        if (empty && (founded || !first.snapshots().groups().isEmpty())) {
+            // what it had acknowledged and whom it had voted for is lost with the log
+            demandOthers(first.snapshots(), id, found);
+            return found.bereft();
+        }
+        NodeMetadata diary = found;
+        if (!empty && found.starts() == 0) {
+            // it was lost: others would know these data by another number, and there may be none
+            diary = first.dataOfOnlyVoter(self)
+                    .map(data -> NodeMetadata.fresh(data, false))
+                    .orElse(found);
+        }
+        return diary.arrives() && first.name(self, diary.data()) ? diary.settled() : diary;
+    }
+
+    /** Only once they are known to belong to the log: a storage that was named by mistake leaves no trace. */
+    private static void noteElsewhere(LogDevice device) {
+        if (!device.exists(ELSEWHERE)) {
+            device.create(ELSEWHERE, 0).close();
+            device.forceDirectory(SNAPSHOTS);
+        }
+    }
+
+    /** Those that the application brings for this owner, or files. */
+    static SnapshotStore snapshots(Storage storage, LogOwner owner, Path directory, LogDevice device) {
+        return storage.snapshots(owner, directory).orElseGet(() -> snapshotFiles(owner, device));
+    }
+
+    /** Without those that somebody has forgotten to bring a whole log would count as damaged, and be put aside. */
+    private static SnapshotStore snapshotFiles(LogOwner owner, LogDevice device) {
+        if (device.exists(ELSEWHERE)) {
+            throw new LogFailedException(
+                    ELSEWHERE,
+                    0,
+                    "the application has a storage of its own for the snapshots of this node, and has not brought it:"
+                            + " name it as at the last start, or start with an empty directory",
+                    null);
+        }
+        return SnapshotStore.open(device, owner.clusterId(), SnapshotStore.CHUNK_BYTES_MAX);
+    }
+
+    /** Closes the snapshots, and does something else in any case. */
+    private static Runnable closing(SnapshotStore snapshots, Runnable next) {
+        return () -> {
+            try {
+                snapshots.close();
+            } catch (RuntimeException e) {
+                LOG.log(Level.WARNING, "MUSTER-0202 the snapshots were not closed in order; none is lost", e);
+            }
+            next.run();
+        };
+    }
+
+    /** A node that decides alone would go on from its last snapshot, and nobody could tell it what came after. */
+    private static void demandOthers(SnapshotStore snapshots, String id, NodeMetadata diary) {
+        long self = NodeKey.of(id);
+        for (int group : snapshots.groups()) {
+            for (SnapshotMark mark : snapshots.marks(group)) {
+                Membership then = Membership.decode(mark.members());
+                Membership.Member member = then.member(self);
+                // a diary that is new was lost as well
+                boolean meant = diary.starts() == 0
+                        || (member != null
+                                && diary.isMeant(group, MemberInfo.of(member).data()));
+                if (meant && then.electorate().decidedBy(voter -> voter == self)) {
+                    throw rejected("muster.data.dir: the log is empty, but there is a snapshot of group " + group
+                            + " at entry " + mark.last().index() + ", and no other voter has what came after it:"
+                            + " restore the log, or the whole directory together with it");
+                }
+            }
+        }
+    }
+
+    private static void demandComplete(LogIdentity known) {
+        LogIdentity.Successor successor = known.successor();
+        if (successor != null && !successor.complete()) {
+            throw rejected("muster.data.dir: a new cluster was to be made of the data of '"
+                    + known.owner().nodeId() + "', and that broke off. Make the same call again:"
+                    + " DataDirectory.at(..).unsafeNewCluster(..)");
+        }
+    }
+
+    /**
+     * What log and snapshots hold of a group together.
+     *
+     * @throws StorageException if the log begins behind a snapshot that is damaged or missing
+     */
+    public Restored restored(int group) {
+        Restored found = log.restored(group);
+        EntryId base = found.terms().base();
+        List<SnapshotMark> marks = snapshots.marks(group);
+        SnapshotMark newest = marks.isEmpty() ? null : marks.getFirst();
+        if (base.index() > (newest == null ? 0 : newest.last().index())) {
+            SnapshotDamagedException damage = snapshots
+                    .damage(group)
+                    .orElseGet(() -> new SnapshotDamagedException(
+                            OfflineDataDirectory.SNAPSHOTS, 0, "no snapshot reaches that far"));
+            throw new StorageException(
+                    StorageException.Reason.CORRUPT,
+                    Outcome.DEFINITE,
+                    "the log of group " + group + " begins behind entry " + base.index() + "; " + damage.getMessage()
+                            + ". DataDirectory.at(..).repair() lets the node get its data from the others",
+                    null);
+        }
+        return found.with(newest);
+    }
+
+    private static MusterException translated(RuntimeException e) {
+        MusterException said =
+                switch (e) {
+                    case MusterException ours -> ours;
+                    case LogDamagedException damaged ->
+                        new StorageException(
+                                StorageException.Reason.CORRUPT,
+                                Outcome.DEFINITE,
+                                String.valueOf(damaged.getMessage()),
+                                null);
+                    case LogFailedException failed
+                    when failed.full() ->
+                        new StorageException(
+                                StorageException.Reason.DISK_FULL,
+                                Outcome.DEFINITE,
+                                failed.getMessage()
+                                        + ". A start needs room for one segment; nothing was changed: free some space"
+                                        + " there, then start this node again",
+                                null);
+                    default ->
+                        new StorageException(
+                                StorageException.Reason.FAILED, Outcome.DEFINITE, String.valueOf(e.getMessage()), null);
+                };
+        if (said != e) {
+            said.initCause(e);
+        }
+        return said;
+    }
+
+    /** The directory is in use, or somebody else's. */
+    static DeploymentRejectedException foreign(LogFailedException e) {
+        DeploymentRejectedException said = rejected("muster.data.dir: " + e.getMessage());
+        said.initCause(e);
+        return said;
+    }
+
+    static DeploymentRejectedException rejected(String text) {
+        return new DeploymentRejectedException(List.of("MUSTER-1508 " + text));
+    }
+
+    /** Lets go of everything, if the node could not be started. */
+    public void close() {
+        log.close();
+        letGo.run();
+    }
+}

@@ -1,0 +1,371 @@
+package io.muster.node.storage;
+
+import io.muster.DataDirectory;
+import io.muster.DeploymentRejectedException;
+import io.muster.Outcome;
+import io.muster.StorageException;
+import io.muster.log.DirectoryLock;
+import io.muster.log.FileDevice;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogCheck;
+import io.muster.log.LogDamagedException;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogIdentity;
+import io.muster.log.LogStore;
+import io.muster.log.UntouchedDevice;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.node.peer.NodeMetadataFile;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.spi.Storage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data directory of a node that does not run, on real files.
+ *
+ * <p>A repair never makes a log shorter. What makes it safe is its first step: the diary says that the node has gone
+ * astray, durably, before anything is moved. From then on the node neither votes nor leads until the leader has taken
+ * it in again, wherever the repair was broken off.
+ */
+public final class OfflineDataDirectory implements DataDirectory {
+    private static final String LOG = "log";
+    static final String SNAPSHOTS = "snap";
+    private static final String ASIDE = "damaged-";
+
+    private final Path directory;
+    private final Storage storage;
+    private final NodeEnvironment surroundings;
+
+    public OfflineDataDirectory(Path directory, Storage storage, NodeEnvironment surroundings) {
+        this.directory = directory;
+        this.storage = storage;
+        this.surroundings = surroundings;
+    }
+
+    @Override
+    public List<Finding> verify() {
+        return locked(() -> DirectoryLock.takeToRead(directory), this::look);
+    }
+
+    @Override
+    public void dump(Consumer<? super Entry> each) {
+        locked(() -> DirectoryLock.takeToRead(directory), () -> {
+            LogDevice device = untouched();
+            try (LogStore brought = brought(device)) {
+                if (brought == null) {
+                    LogCheck.dump(device, record -> each.accept(shown(record)));
+                } else {
+                    new CustomLogCheck(brought, storage).dump(each);
+                }
+            } catch (LogFailedException | LogDamagedException | UncheckedIOException e) {
+                throw failed(StorageException.Reason.FAILED, String.valueOf(e.getMessage()), e);
+            }
+            return directory;
+        });
+    }
+
+    @Override
+    public Repair repair() {
+        return repair(false);
+    }
+
+    /**
+     * Repairs the data.
+     *
+     * @param others whether others have said that they have the same; else only the diary can tell
+     */
+    public Repair repair(boolean others) {
+        return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> repair(look(), others));
+    }
+
+    @Override
+    public NewCluster unsafeNewCluster(String confirmation) {
+        return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> newCluster(confirmation));
+    }
+
+    private NewCluster newCluster(String confirmation) {
+        for (Finding finding : look()) {
+            if (finding.meaning() == Meaning.LOST || finding.meaning() == Meaning.BLOCKED) {
+                throw failed(
+                        StorageException.Reason.CORRUPT,
+                        "no new cluster was made, since a part of these data is damaged: " + finding.file()
+                                + " at offset " + finding.offset() + ": " + finding.what()
+                                + ". Take the data of another node, or a backup",
+                        null);
+            }
+        }
+        LogDevice device = storage.files(new FileDevice(directory));
+        LogIdentity known = IdentityFile.peek(device)
+                .orElseThrow(() -> NodeStorage.rejected(directory + " holds no data of a node"));
+        String wanted = ForcedRecovery.confirmation(known);
+        if (!confirmation.equals(wanted)) {
+            throw new IllegalArgumentException("this gives up the cluster of '"
+                    + known.owner().nodeId() + "' for ever, with every write that this node has not received. If no"
+                    + " majority of it can come back, confirm it by the words \"" + wanted + "\"");
+        }
+        try {
+            return new ForcedRecovery(device, known, surroundings).goOn(storage, directory);
+        } catch (UncheckedIOException | LogFailedException e) {
+            throw failed(
+                    StorageException.Reason.FAILED, "the new cluster is not complete, make the call again: " + e, e);
+        }
+    }
+
+    private <T> T locked(Supplier<Optional<DirectoryLock>> taking, Supplier<T> action) {
+        if (!Files.isDirectory(directory)) {
+            // making one would hide a typing error and call it healthy
+            throw new DeploymentRejectedException(List.of("MUSTER-1508 there is no directory " + directory));
+        }
+        LogDevice device = untouched();
+        if (Stream.of(IdentityFile.NAME, NodeMetadataFile.NAME, LOG, SNAPSHOTS).noneMatch(device::exists)) {
+            throw NodeStorage.rejected(
+                    directory + " holds no data of a node: give the directory that muster.data.dir names");
+        }
+        Optional<DirectoryLock> lock;
+        try {
+            lock = taking.get();
+        } catch (LogFailedException e) {
+            throw NodeStorage.foreign(e);
+        }
+        try {
+            return action.get();
+        } finally {
+            lock.ifPresent(DirectoryLock::close);
+        }
+    }
+
+    private static StorageException failed(StorageException.Reason reason, String text, @Nullable Exception cause) {
+        StorageException failure = new StorageException(reason, Outcome.DEFINITE, text, null);
+        if (cause != null) {
+            failure.initCause(cause);
+        }
+        return failure;
+    }
+
+    private static boolean any(List<Finding> findings, Meaning meaning) {
+        return findings.stream().anyMatch(finding -> finding.meaning() == meaning);
+    }
+
+    private static Entry shown(LogCheck.Entry found) {
+        return new Entry(
+                found.file(), found.offset(), found.group(), found.kind(), found.term(), found.index(), found.bytes());
+    }
+
+    private static Finding shown(LogCheck.Finding found) {
+        Meaning meaning =
+                switch (found.meaning()) {
+                    case HARMLESS -> Meaning.HARMLESS;
+                    case LOST -> Meaning.LOST;
+                    case BLOCKED -> Meaning.BLOCKED;
+                };
+        return new Finding(meaning, found.file(), found.offset(), found.what());
+    }
+
+    /** The log that the application brings, open; null if there are segments, or nobody whose log it could be. */
+    private @Nullable LogStore brought(LogDevice device) {
+        LogIdentity known = IdentityFile.peek(device).orElse(null);
+        LogStore log =
+                known == null ? null : storage.log(known.owner(), directory).orElse(null);
+        NodeMetadata diary = NodeMetadataFile.peek(device).orElse(null);
+        if (log == null && known != null && diary != null && LogOpener.lacksLog(device, known, diary)) {
+            throw NodeStorage.rejected(directory + " belongs to a node whose application brings its log: name that"
+                    + " storage, DataDirectory.at(directory, storage)");
+        }
+        return log;
+    }
+
+    /** Without an identity nobody can be asked to bring some. */
+    private SnapshotStore snapshots(LogDevice device, UUID cluster) {
+        return IdentityFile.peek(device)
+                .map(known -> NodeStorage.snapshots(storage, known.owner(), directory, device))
+                .orElseGet(() -> SnapshotStore.open(device, cluster, SnapshotStore.CHUNK_BYTES_MAX));
+    }
+
+    /** Guarded twice: a storage may keep files on a device of its own, which writes. */
+    private LogDevice untouched() {
+        return new UntouchedDevice(storage.files(new UntouchedDevice(directory)));
+    }
+
+    private List<Finding> look() {
+        LogDevice device = untouched();
+        LogCheck log = new LogCheck(device);
+        List<Finding> findings = new ArrayList<>();
+        log.run().forEach(found -> findings.add(shown(found)));
+        Map<Integer, Long> bases = log.bases();
+        try (LogStore brought = log.cluster().isPresent() ? brought(device) : null) {
+            if (brought != null) {
+                bases.putAll(new CustomLogCheck(brought, storage).check(findings));
+            }
+            if (device.exists(NodeMetadataFile.NAME)
+                    && NodeMetadataFile.peek(device).isEmpty()) {
+                String what = "the diary is damaged: the others will take this node for one that has lost its data";
+                findings.add(new Finding(Meaning.HARMLESS, NodeMetadataFile.NAME, 0, what));
+            }
+            if (log.cluster().isPresent()) {
+                try (SnapshotStore snapshots = snapshots(device, log.cluster().get())) {
+                    lookAt(snapshots, bases, findings);
+                }
+            }
+        } catch (LogDamagedException e) {
+            findings.add(new Finding(Meaning.LOST, e.file(), e.offset(), e.what()));
+        } catch (LogFailedException e) {
+            findings.add(new Finding(Meaning.BLOCKED, e.file(), e.offset(), String.valueOf(e.getMessage())));
+        } catch (UncheckedIOException e) {
+            findings.add(new Finding(Meaning.BLOCKED, SNAPSHOTS, 0, "the disk refuses: " + e.getMessage()));
+        }
+        findings.sort(Comparator.comparing(Finding::file).thenComparingLong(Finding::offset));
+        return findings;
+    }
+
+    /** By the same rule as at start: an intact snapshot must reach to where the log begins. */
+    private static void lookAt(SnapshotStore snapshots, Map<Integer, Long> bases, List<Finding> findings) {
+        boolean lost = any(findings, Meaning.LOST);
+        Set<Integer> groups = new TreeSet<>(bases.keySet());
+        groups.addAll(snapshots.groups());
+        for (int group : groups) {
+            List<SnapshotDamagedException> damages = snapshots.check(group);
+            List<SnapshotMark> marks = snapshots.marks(group);
+            long reached = marks.isEmpty() ? 0 : marks.getFirst().last().index();
+            long base = bases.getOrDefault(group, 0L);
+            for (SnapshotDamagedException damage : damages) {
+                Meaning meaning = lost || reached < base ? Meaning.LOST : Meaning.SPARE;
+                findings.add(new Finding(meaning, damage.file(), damage.offset(), damage.what()));
+            }
+            if (reached < base && damages.isEmpty()) {
+                String what = "the log of group " + group + " begins behind entry " + base
+                        + ", and no snapshot reaches that far";
+                findings.add(new Finding(Meaning.LOST, SNAPSHOTS, 0, what));
+            }
+        }
+    }
+
+    private Repair repair(List<Finding> findings, boolean others) {
+        for (Finding finding : findings) {
+            if (finding.meaning() == Meaning.BLOCKED) {
+                throw failed(StorageException.Reason.FAILED, "nothing was repaired: " + finding, null);
+            }
+        }
+        if (storage != Storage.STANDARD && (any(findings, Meaning.LOST) || any(findings, Meaning.SPARE))) {
+            throw failed(
+                    StorageException.Reason.CORRUPT,
+                    "nothing was repaired, since what " + storage.getClass().getName() + " keeps cannot be put aside"
+                            + " here: " + findings + ". Empty " + directory + " and what that storage keeps, both:"
+                            + " then the node gets its data from the others, if there are any",
+                    null);
+        }
+        LogDevice device = storage.files(new FileDevice(directory));
+        try {
+            if (any(findings, Meaning.LOST)) {
+                return new Repair(findings, true, Optional.of(beginAnew(device, others)));
+            }
+            List<String> spare = findings.stream()
+                    .filter(finding -> finding.meaning() == Meaning.SPARE)
+                    .map(Finding::file)
+                    .toList();
+            Optional<Path> aside = spare.isEmpty() ? Optional.empty() : Optional.of(newAside());
+            if (aside.isPresent()) {
+                Files.createDirectory(aside.get().resolve(SNAPSHOTS));
+                move(spare, aside.get(), device);
+                device.forceDirectory(SNAPSHOTS);
+            }
+            // after an earlier repair the node still waits for its data
+            boolean astray =
+                    NodeMetadataFile.peek(device).map(NodeMetadata::astray).orElse(false);
+            return new Repair(findings, astray, aside);
+        } catch (IOException | UncheckedIOException | LogFailedException e) {
+            throw failed(StorageException.Reason.FAILED, "the repair broke off, make it again: " + e, e);
+        }
+    }
+
+    /** Leaves a directory without data, whose node knows that it had some. */
+    private Path beginAnew(LogDevice device, boolean others) throws IOException {
+        // a start that has failed may have begun a damaged one anew
+        NodeMetadata known = NodeMetadataFile.peek(device)
+                .filter(found -> found.starts() > 0 || found.astray())
+                .orElse(null);
+        if (known == null && !others) {
+            throw failed(
+                    StorageException.Reason.CORRUPT,
+                    "nothing was repaired: " + NodeMetadataFile.NAME
+                            + " is damaged or missing as well, and only it could tell"
+                            + " whether other nodes have the same data. If they have, empty " + directory
+                            + " and start the node: it gets its data from them. If there are none, restore a backup of"
+                            + " the whole directory",
+                    null);
+        }
+        NodeMetadata diary =
+                known == null ? NodeMetadata.fresh(surroundings.random().nextLong() | 1, true) : known;
+        if (diary.met().isEmpty() && !diary.astray() && !others) {
+            throw failed(
+                    StorageException.Reason.CORRUPT,
+                    "nothing was repaired: this node has never met another one that could give it its data again."
+                            + " Restore a backup of the whole directory",
+                    null);
+        }
+        NodeMetadataFile.open(device, diary).write(diary.bereft());
+        Path aside = newAside();
+        Optional<LogIdentity> identity = IdentityFile.peek(device);
+        if (identity.isPresent()) {
+            Files.copy(directory.resolve(IdentityFile.NAME), aside.resolve(IdentityFile.NAME));
+            try (LogDevice.File copy = new FileDevice(aside).open(IdentityFile.NAME)) {
+                copy.force();
+            }
+            move(List.of(LOG, SNAPSHOTS), aside, device);
+            // it names the cluster, so that the node finds it again whatever is configured
+            IdentityFile.renew(device, identity.get(), surroundings.random(), surroundings.clock());
+        } else {
+            move(List.of(LOG, SNAPSHOTS, IdentityFile.NAME), aside, device);
+        }
+        return aside;
+    }
+
+    /** Whether something is left of a repair that has come to its end. */
+    public boolean repairedBefore() {
+        boolean begun = NodeMetadataFile.peek(new UntouchedDevice(directory))
+                .map(NodeMetadata::astray)
+                .orElse(false);
+        return !begun && Files.exists(directory.resolve(ASIDE + 1));
+    }
+
+    private Path newAside() throws IOException {
+        int number = 1;
+        while (Files.exists(directory.resolve(ASIDE + number))) {
+            number++;
+        }
+        return Files.createDirectory(directory.resolve(ASIDE + number));
+    }
+
+    private void move(List<String> names, Path aside, LogDevice device) throws IOException {
+        for (String name : names) {
+            Path file = directory.resolve(name);
+            if (Files.exists(file)) {
+                Files.move(file, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        LogDevice kept = new FileDevice(aside);
+        if (kept.exists(SNAPSHOTS)) {
+            kept.forceDirectory(SNAPSHOTS);
+        }
+        kept.forceDirectory("");
+        device.forceDirectory("");
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * The data directory, the log thread and the offline tools.
+ *
+ * <p>The thread {@code muster-log} owns the log. The thread {@code muster-bg} prepares and checks segments.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package io.muster.node.write;
+
+import io.muster.CommandRejectedException;
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
+import io.muster.SessionExpiredException;
+import io.muster.apply.Applied;
+import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.RemoteCall;
+import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.raft.Refusal;
+import io.muster.wire.Call;
+import io.muster.wire.FrameLimits;
+import java.nio.charset.StandardCharsets;
+
+/** What a leader tells other nodes of the writes that they have sent to it. */
+public final class ForwardedWriteReplies {
+    private static final String CONFLICT = IdempotencyConflictException.CODE + " key used before";
+    private static final String NO_SESSION = SessionExpiredException.CODE + " session unknown";
+    private static final String TOO_LARGE = SessionExpiredException.CODE + " result larger than a frame";
+
+    private final int group;
+    private final NodePorts node;
+    private final MembershipCoordinator steward;
+    private final CommandCompatibility versions;
+
+    public ForwardedWriteReplies(
+            int group, NodePorts node, MembershipCoordinator steward, CommandCompatibility versions) {
+        this.group = group;
+        this.node = node;
+        this.steward = steward;
+        this.versions = versions;
+    }
+
+    /** A write is committed and applied. */
+    public void applied(RemoteCall call, Applied result) {
+        switch (result.kind()) {
+            case RESULT, DUPLICATE, SESSION_OPENED ->
+                reply(call, Call.Reply.APPLIED, result.firstIndex(), Payload.wrap(result.result()));
+            case SESSION_UNKNOWN -> reply(call, Call.Reply.REFUSED, 0, text(NO_SESSION));
+            case KEY_CONFLICT -> reply(call, Call.Reply.REFUSED, 0, text(CONFLICT));
+            case REJECTED ->
+                reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(RefusalMapper.noCommand(null))));
+            case STALE -> reply(call, Call.Reply.UNKNOWN, 0, text(NO_SESSION));
+            case NOTHING -> reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
+        }
+    }
+
+    private void reply(RemoteCall to, int outcome, long index, Payload payload) {
+        boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.ROOM;
+        // a reply that is dropped is a lost reply: the caller tries again under the same id; but this one never fits
+        node.send(
+                to.peer(),
+                fits
+                        ? new Call.Reply(group, to.token(), outcome, index, payload)
+                        : new Call.Reply(group, to.token(), Call.Reply.UNKNOWN, 0, text(TOO_LARGE)));
+    }
+
+    private static Payload text(String text) {
+        return Payload.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Refuses what this node takes from no other one: anything when it stops, commands when its disk is full
+     * or a member would stop at them.
+     *
+     * @return whether it did
+     */
+    public boolean declined(RemoteCall call, Call.Propose propose, long now) {
+        if (node.stopping()) {
+            refuse(call, new Refusal.Halted("the leader stops"));
+            return true;
+        }
+        if (propose.entryKind() != EntryKind.COMMAND.code()) {
+            return false;
+        }
+        MusterException full = steward.full(null, now);
+        MusterException refusal =
+                full == null ? versions.refusal(null, () -> propose.payload().toArray()) : full;
+        if (refusal != null) {
+            reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(refusal)));
+        }
+        return refusal != null;
+    }
+
+    /** A write was refused and has left nothing behind. */
+    public void refuse(RemoteCall call, Refusal refusal) {
+        MusterException said = RefusalMapper.of(
+                refusal, null, node::nameOf, node.config().timing().electionTimeout());
+        reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(said)));
+    }
+
+    /** What came is no write at all. */
+    public void reject(RemoteCall call, String why) {
+        reply(call, Call.Reply.REFUSED, 0, text(CommandRejectedException.CODE + " " + why));
+    }
+
+    /** Nobody knows what becomes of a write. */
+    public void lost(RemoteCall call) {
+        reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
+    }
+}

@@ -1,0 +1,83 @@
+package io.muster.node.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.log.FileDevice;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.Directories;
+import io.muster.node.fixture.WithCluster;
+import io.muster.node.peer.NodeMetadataFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node that has founded its cluster alone knows of nobody whom it could ask. */
+class SingleInitialVoterTest extends WithCluster {
+    private void grow() {
+        cluster = Cluster.of(directory, 3).founders(1);
+        cluster.start(0);
+        cluster.get(0).write("one");
+        cluster.start(1);
+        cluster.start(2);
+        cluster.awaitVoters(3);
+        cluster.leader().write("two");
+        cluster.converge();
+    }
+
+    private void isFoundOut(Cluster.Member old) {
+        Await.until("it is told so", () -> old.reason().startsWith("MUSTER-0604"));
+        assertTrue(old.reason().contains("muster.bootstrap.join=true"));
+        Await.until("it leads no more", () -> old.leadingTerm() == 0);
+    }
+
+    @Test
+    void withAnEmptyDirectoryItDoesNotGoOnBesideTheOthers() {
+        grow();
+        cluster.kill(0);
+        Directories.wipe(cluster.data(0));
+        isFoundOut(cluster.start(0));
+        cluster.kill(0);
+
+        // as it was told
+        Directories.wipe(cluster.data(0));
+        cluster.with("muster.bootstrap.join", "true").with("muster.peers", cluster.address(1));
+        Cluster.Member again = cluster.start(0);
+        Await.until("it is a member again", () -> again.status().ready());
+        assertEquals(List.of("one", "two"), again.read());
+
+        cluster.stop(0);
+        assertEquals(
+                List.of("one", "two"), cluster.start(0).read(), "with its data that configuration changes nothing");
+    }
+
+    @Test
+    void withACopyFromItsTimeAloneItDoesNotGoOnBesideTheOthers() {
+        cluster = Cluster.of(directory, 3).founders(1);
+        cluster.start(0).write("zero");
+        cluster.stop(0);
+        Directories.copy(cluster.data(0), directory.resolve("backup"));
+        grow();
+        cluster.kill(0);
+        Directories.wipe(cluster.data(0));
+        Directories.copy(directory.resolve("backup"), cluster.data(0));
+        isFoundOut(cluster.start(0));
+    }
+
+    /** Others are gone, and so is what it knows of itself: its log is all there is. */
+    @Test
+    void withoutItsDiaryItLeadsOnIfItHasTheOnlyVote() throws IOException {
+        grow();
+        cluster.leader().node().administration().transfer(Cluster.GROUP, "n1", Cluster.TIMEOUT);
+        cluster.get(0).node().administration().remove("n2", Cluster.TIMEOUT);
+        cluster.get(0).node().administration().remove("n3", Cluster.TIMEOUT);
+        cluster.stop(1);
+        cluster.stop(2);
+        cluster.stop(0);
+        Files.delete(cluster.data(0).resolve(NodeMetadataFile.NAME));
+        assertTrue(NodeMetadataFile.peek(new FileDevice(cluster.data(0))).isEmpty());
+        assertEquals(List.of("one", "two"), cluster.start(0).read());
+    }
+}

@@ -1,0 +1,256 @@
+package io.muster.node.client;
+
+import static io.muster.node.fixture.PlainGroupContext.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Consistency;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.ReadTimeoutException;
+import io.muster.duty.Bell;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.ReadCall;
+import io.muster.node.call.Request;
+import io.muster.node.fixture.PlainGroupContext;
+import io.muster.node.loop.GroupContext;
+import io.muster.node.loop.ReadLeases;
+import io.muster.raft.ElectionTiming;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.read.ReadOptions;
+import io.muster.read.SessionTokenException;
+import io.muster.read.StaleReadException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Callers against a loop that answers as the test says, under a clock that the test moves. */
+class GroupReadsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final PlainGroupContext wiring = new PlainGroupContext(new ElectionTiming(10, 100, 50), null);
+    private final GroupContext group = wiring.wiring(1);
+    private final ReadLeases proofs = new ReadLeases();
+    private final Mailbox<Request> requests = new Mailbox<>(Request.class, 100, new Bell());
+    private final MusterConfig.Limits limits = group.node().config().limits();
+    private final CallLimiter door = new CallLimiter(limits, wiring);
+    private final GroupReads reads = new GroupReads(group, proofs, door, requests, () -> null);
+    private final List<ReadCall.Need> asked = new ArrayList<>();
+    /** What the loop does about each question, in turn. */
+    private final Deque<Runnable> before = new ArrayDeque<>();
+
+    @BeforeEach
+    void answerEveryQuestion() {
+        wiring.meanwhile = () -> requests.drain(request -> {
+            ReadCall call = (ReadCall) request;
+            asked.add(call.need);
+            if (!before.isEmpty()) {
+                before.removeFirst().run();
+            }
+            if (call.deadline - wiring.now <= 0) {
+                call.mayRun.settleFailure(new ReadTimeoutException("planted"));
+            } else {
+                call.mayRun.settle(true);
+            }
+        });
+    }
+
+    private void apply(long index) {
+        while (wiring.state.applied() < index) {
+            wiring.state.apply(
+                    List.of(new Entry(wiring.state.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY)), () -> {});
+        }
+    }
+
+    private long read(ReadOptions options) {
+        return reads.read(options, GroupReads.NO_SESSION, wiring.state::applied);
+    }
+
+    private long metric(String name) {
+        return group.node().metrics().values().getOrDefault(name, -1L);
+    }
+
+    private void lease(long untilMillis, long index) {
+        proofs.lease(new ReadLeases.Lease(untilMillis * MILLI, untilMillis * MILLI / 2, index));
+    }
+
+    @Test
+    void aLeaderWithALeaseAsksNobody() {
+        apply(3);
+        lease(200, 3);
+        assertEquals(3, read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
+        assertEquals(List.of(), asked);
+        assertTrue(requests.isEmpty());
+        assertEquals(1, metric("muster_read_total{consistency=\"lease\"}"));
+        assertEquals(0, metric("muster_read_lease_fallback_total"));
+    }
+
+    @Test
+    void withoutALeaseTheQuorumDecides() {
+        read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
+        lease(200, 0);
+        wiring.now = 200 * MILLI;
+        read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
+        assertEquals(List.of(ReadCall.Need.LEADER, ReadCall.Need.LEADER), asked);
+        assertEquals(2, metric("muster_read_lease_fallback_total"));
+    }
+
+    @Test
+    @Tag("RD4")
+    void anAnswerThatIsThereAfterTheLeaseHasEndedDoesNotCount() {
+        lease(200, 0);
+        List<Long> times = new ArrayList<>();
+        reads.read(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
+            times.add(wiring.now);
+            // the thread sleeps, and another leader may have committed something meanwhile
+            wiring.now = Math.max(wiring.now, 200 * MILLI);
+            return 0;
+        });
+        assertEquals(List.of(0L, 200 * MILLI), times);
+        assertEquals(List.of(ReadCall.Need.LEADER), asked);
+    }
+
+    @Test
+    void whatTheLeaderHasToldOthersMustBeApplied() {
+        apply(3);
+        lease(200, 5);
+        before.add(() -> apply(5));
+        assertEquals(5, read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
+        assertEquals(List.of(ReadCall.Need.INDEX), asked);
+    }
+
+    @Test
+    void aLeaseIsRenewedOnceByThoseWhoReadInItsSecondHalf() {
+        lease(200, 0);
+        wiring.now = 99 * MILLI;
+        read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
+        assertTrue(requests.isEmpty());
+        wiring.now = 101 * MILLI;
+        for (int i = 0; i < 10; i++) {
+            read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
+        }
+        wiring.meanwhile.run();
+        assertEquals(List.of(ReadCall.Need.LEADER), asked);
+    }
+
+    @Test
+    @Tag("RD6")
+    void aSessionIsNotServedBeforeAQuorumWasHeardOf() {
+        apply(7);
+        before.add(() -> proofs.levelWith(wiring.now));
+        assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, wiring.state::applied));
+        assertEquals(List.of(ReadCall.Need.QUORUM), asked);
+        reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, wiring.state::applied);
+        assertEquals(1, asked.size(), "once is enough");
+    }
+
+    @Test
+    void aSessionWaitsForWhatItHasSeenAndNoLonger() {
+        proofs.levelWith(0);
+        apply(7);
+        before.add(() -> apply(9));
+        assertEquals(9L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 9, wiring.state::applied));
+        before.add(() -> wiring.now = 2 * TIMEOUT.toNanos());
+        StaleReadException stale = assertThrows(
+                StaleReadException.class,
+                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10, wiring.state::applied));
+        assertEquals(10, stale.index());
+        assertEquals(List.of(ReadCall.Need.SEEN, ReadCall.Need.SEEN), asked);
+        SessionTokenException madeUp = assertThrows(
+                SessionTokenException.class,
+                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10_000, wiring.state::applied));
+        assertTrue(madeUp.getMessage().contains("position 10000"));
+        assertThrows(IllegalArgumentException.class, () -> read(ReadOptions.of(Consistency.SESSION, TIMEOUT)));
+    }
+
+    @Test
+    void aBoundedReadAsksOnlyIfNothingYoungEnoughIsKnown() {
+        ReadOptions options = ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT);
+        before.add(() -> proofs.levelWith(wiring.now));
+        read(options);
+        wiring.now = 49 * MILLI;
+        read(options);
+        assertEquals(List.of(ReadCall.Need.QUORUM), asked);
+        assertTrue(requests.isEmpty());
+        wiring.now = 51 * MILLI;
+        read(options);
+        assertFalse(requests.isEmpty(), "whoever reads next need not wait");
+        wiring.now = 100 * MILLI;
+        before.add(() -> proofs.levelWith(wiring.now));
+        read(options);
+        assertEquals(3, asked.size());
+    }
+
+    @Test
+    void aBoundedReadThatFindsNothingYoungSaysHowOldTheStateIs() {
+        proofs.levelWith(0);
+        wiring.now = 300 * MILLI;
+        for (int i = 0; i < 3; i++) {
+            // each answer takes longer than the bound
+            before.add(() -> {
+                proofs.levelWith(wiring.now);
+                wiring.now += 400 * MILLI;
+            });
+        }
+        StaleReadException stale = assertThrows(
+                StaleReadException.class, () -> read(ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT)));
+        assertEquals(Duration.ofMillis(400), stale.age().orElseThrow());
+        assertTrue(stale.retryable());
+    }
+
+    @Test
+    void aReadWithoutAQuorumIsStaleForThoseWhoGaveABound() {
+        wiring.meanwhile = () -> requests.drain(
+                request -> ((ReadCall) request).mayRun.settleFailure(new NoQuorumException("planted", TIMEOUT, null)));
+        StaleReadException stale = assertThrows(
+                StaleReadException.class, () -> read(ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT)));
+        assertTrue(stale.age().isEmpty());
+        assertThrows(NoQuorumException.class, () -> read(ReadOptions.of(Consistency.LEASE, TIMEOUT)));
+        assertEquals(0, door.calls(), "everybody has left the door");
+    }
+
+    @Test
+    void laterReadsTakeTheSameWay() {
+        lease(200, 0);
+        List<Long> times = new ArrayList<>();
+        var answer = reads.readLater(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
+            times.add(wiring.now);
+            wiring.now = Math.max(wiring.now, 200 * MILLI);
+            return "x";
+        });
+        assertFalse(answer.isDone(), "its lease has ended");
+        wiring.meanwhile.run();
+        assertEquals("x", answer.join());
+        assertEquals(2, times.size());
+        assertEquals(0, door.calls());
+    }
+
+    @Test
+    void waitingForAnIndexEndsWhenItIsApplied() {
+        before.add(() -> apply(4));
+        var there = reads.whenApplied(4, TIMEOUT);
+        wiring.meanwhile.run();
+        assertEquals(4, there.join());
+        var never = reads.whenApplied(9, TIMEOUT);
+        wiring.now = 2 * TIMEOUT.toNanos();
+        wiring.meanwhile.run();
+        MusterException late = assertInstanceOf(
+                MusterException.class,
+                assertThrows(CompletionException.class, never::join).getCause());
+        assertInstanceOf(StaleReadException.class, late);
+        assertEquals(9, late.index());
+    }
+}

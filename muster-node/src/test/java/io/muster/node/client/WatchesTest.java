@@ -1,0 +1,270 @@
+package io.muster.node.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.Conditions;
+import io.muster.Member;
+import io.muster.MusterConfig;
+import io.muster.NoQuorumException;
+import io.muster.NotReadyException;
+import io.muster.OverloadedException;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class WatchesTest {
+    /** A group as a test wants it to be. */
+    private static final class Scene implements GroupView {
+        private volatile @Nullable String leader;
+        private volatile long leadingTerm;
+        private volatile @Nullable String reason = "MUSTER-0102 nobody leads";
+        private volatile long applied;
+        private volatile List<Member> members = List.of();
+
+        @Override
+        public @Nullable String leader() {
+            return leader;
+        }
+
+        @Override
+        public long leadingTerm() {
+            return leadingTerm;
+        }
+
+        @Override
+        public @Nullable String reason() {
+            return reason;
+        }
+
+        @Override
+        public long applied() {
+            return applied;
+        }
+
+        @Override
+        public List<Member> members() {
+            return members;
+        }
+    }
+
+    private final Scene scene = new Scene();
+    private final Watches watches = new Watches("default", config(), NodeEnvironment.REAL, scene);
+
+    private static MusterConfig config() {
+        Map<String, String> keys = Map.of("muster.preset", "testing", "muster.node.id", "n1");
+        return MusterConfig.read(keys::get, keys.keySet()).orThrow();
+    }
+
+    @Test
+    void whatIsSoAlreadyCompletesAtOnceAndLeavesNothingBehind() {
+        scene.leader = "n2";
+        assertEquals("n2", watches.leaderElected().getNow(""));
+        assertEquals("n2", watches.isFollower().getNow(""));
+        assertEquals("n2", watches.leaderIs("n2").getNow(""));
+        assertEquals("MUSTER-0102 nobody leads", watches.offline().getNow(""));
+        assertEquals(0, watches.open());
+    }
+
+    @Test
+    void aConditionCompletesWhenItIsMetAndCanBeAskedForAgain() {
+        CompletableFuture<Long> leads = watches.isLeader();
+        CompletableFuture<String> ready = watches.online();
+        watches.look();
+        assertFalse(leads.isDone());
+        scene.leadingTerm = 7;
+        watches.look();
+        assertEquals(7, leads.join());
+        assertFalse(ready.isDone());
+        scene.leadingTerm = 0;
+        CompletableFuture<Long> again = watches.isLeader();
+        watches.look();
+        assertFalse(again.isDone());
+        scene.leadingTerm = 9;
+        scene.reason = null;
+        watches.look();
+        assertEquals(9, again.join());
+        assertEquals("n1", ready.join());
+        assertEquals(0, watches.open());
+    }
+
+    @Test
+    void aChangeOfTheLeaderIsAnotherNodeAndNotTheSameOneAgain() {
+        scene.leader = "n2";
+        CompletableFuture<String> changed = watches.leaderChanged();
+        scene.leader = null;
+        watches.look();
+        scene.leader = "n2";
+        watches.look();
+        assertEquals(1, watches.open());
+        scene.leader = "n3";
+        watches.look();
+        assertEquals("n3", changed.join());
+    }
+
+    @Test
+    void aPositionIsReachedAlsoIfItIsPassed() {
+        CompletableFuture<Long> tenth = watches.applied().reaches(10);
+        CompletableFuture<Long> committed = watches.committed().reaches(1);
+        scene.applied = 9;
+        watches.look();
+        assertFalse(tenth.isDone());
+        scene.applied = 12;
+        watches.look();
+        assertEquals(12, tenth.join());
+        assertFalse(committed.isDone());
+    }
+
+    private static Member member(String id, Member.Role role) {
+        return new Member(id, "", role, Member.State.SYNCED, 0, -1, 0, Set.of());
+    }
+
+    /** Until somebody is told, as the loop does it: who asks a predicate is another thread. */
+    private void lookUntil(CompletableFuture<?> done) {
+        Await.until("met", () -> {
+            watches.look();
+            return done.isDone();
+        });
+    }
+
+    @Test
+    void membersAreCountedAsAPredicatePicksThem() {
+        scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.LEARNER));
+        Conditions.Count voters = watches.members(Member::voter);
+        assertEquals(scene.members, watches.members(any -> true).atLeast(2).getNow(List.of()), "at once");
+        assertEquals(scene.members.subList(0, 1), voters.fewerThan(2).getNow(List.of()));
+        assertEquals(0, watches.open());
+
+        CompletableFuture<List<Member>> enough = voters.atLeast(2);
+        watches.look();
+        assertEquals(1, watches.open());
+        scene.members = List.of(member("n1", Member.Role.VOTER), member("n2", Member.Role.VOTER));
+        lookUntil(enough);
+        assertEquals(scene.members, enough.join());
+        CompletableFuture<List<Member>> few = voters.fewerThan(1);
+        assertFalse(few.isDone());
+        scene.members = List.of();
+        lookUntil(few);
+        assertEquals(List.of(), few.join());
+        watches.look();
+        assertEquals(0, watches.open());
+        assertThrows(IllegalArgumentException.class, () -> voters.fewerThan(0), "that would never be");
+    }
+
+    @Test
+    void whatAPredicateThrowsIsForItsCallerAlone() {
+        IllegalStateException thrown = new IllegalStateException("a bug of the caller");
+        Conditions.Count faulty = watches.members(member -> {
+            throw thrown;
+        });
+        CompletableFuture<List<Member>> later = faulty.atLeast(1);
+        CompletableFuture<Long> leads = watches.isLeader();
+        scene.members = List.of(member("n1", Member.Role.VOTER));
+        lookUntil(later);
+        for (CompletableFuture<?> each : List.of(later, faulty.atLeast(1))) {
+            assertEquals(
+                    thrown, assertThrows(CompletionException.class, each::join).getCause());
+        }
+        scene.leadingTerm = 7;
+        watches.look();
+        assertEquals(7, leads.join());
+    }
+
+    @Test
+    void aPredicateThatBlocksHoldsUpNobodyElse() throws InterruptedException {
+        CountDownLatch entered = new CountDownLatch(1);
+        CountDownLatch gate = new CountDownLatch(1);
+        AtomicInteger calls = new AtomicInteger();
+        CompletableFuture<List<Member>> slow = watches.members(member -> {
+                    calls.incrementAndGet();
+                    entered.countDown();
+                    try {
+                        return gate.await(1, TimeUnit.MINUTES);
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                })
+                .atLeast(1);
+        scene.members = List.of(member("n1", Member.Role.VOTER));
+        watches.look();
+        assertTrue(entered.await(1, TimeUnit.MINUTES));
+        CompletableFuture<Long> leads = watches.isLeader();
+        scene.leadingTerm = 7;
+        watches.look();
+        watches.look();
+        assertEquals(7, leads.join());
+        assertEquals(1, calls.get(), "not asked again before it has answered");
+        gate.countDown();
+        assertEquals(scene.members, slow.join());
+    }
+
+    @Test
+    void whoGivesUpIsForgotten() {
+        CompletableFuture<Long> cancelled = watches.isLeader();
+        CompletableFuture<Long> late = watches.isLeader().orTimeout(1, TimeUnit.MILLISECONDS);
+        CompletableFuture<Long> patient = watches.isLeader();
+        cancelled.cancel(false);
+        assertThrows(CompletionException.class, late::join);
+        watches.look();
+        assertEquals(1, watches.open());
+        assertFalse(patient.isDone());
+    }
+
+    @Test
+    void asManyAsThereArePlacesMayWaitAndThosePlacesComeBack() {
+        List<CompletableFuture<Long>> all = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            all.add(watches.isLeader());
+        }
+        CompletionException refused =
+                assertThrows(CompletionException.class, () -> watches.isLeader().join());
+        assertInstanceOf(OverloadedException.class, refused.getCause());
+        all.get(0).cancel(false);
+        watches.look();
+        assertFalse(watches.isLeader().isDone());
+        assertEquals(10_000, watches.open());
+    }
+
+    @Test
+    void whenTheNodeEndsWhoeverWaitsHearsOfIt() {
+        scene.reason = null;
+        CompletableFuture<Long> leads = watches.isLeader();
+        CompletableFuture<String> offline = watches.offline();
+        scene.reason = "MUSTER-0103 this node stops";
+        watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
+        assertEquals("MUSTER-0103 this node stops", offline.join(), "that is what it had waited for");
+        for (CompletableFuture<Long> each : List.of(leads, watches.isLeader())) {
+            CompletionException ended = assertThrows(CompletionException.class, each::join);
+            assertInstanceOf(NotReadyException.class, ended.getCause());
+        }
+        assertEquals(0, watches.open());
+    }
+
+    @Test
+    void whoWaitsForALeaderInVainIsToldWhy() {
+        NoQuorumException none =
+                assertThrows(NoQuorumException.class, () -> watches.awaitLeader(Duration.ofMillis(20)));
+        assertTrue(String.valueOf(none.getMessage()).contains("nobody leads"), none::getMessage);
+        watches.look();
+        assertEquals(0, watches.open());
+        watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
+        assertThrows(NotReadyException.class, () -> watches.awaitLeader(Duration.ofMinutes(1)));
+    }
+}

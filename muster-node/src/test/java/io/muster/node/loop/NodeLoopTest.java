@@ -1,0 +1,159 @@
+package io.muster.node.loop;
+
+import static io.muster.node.fixture.PlainGroupContext.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.muster.CommandId;
+import io.muster.Consistency;
+import io.muster.GroupException;
+import io.muster.MemberChange;
+import io.muster.MusterException;
+import io.muster.node.env.StepObserver;
+import io.muster.node.env.TickClock;
+import io.muster.node.fixture.PlainGroupContext;
+import io.muster.node.membership.AdminRequest;
+import io.muster.raft.Effect;
+import io.muster.raft.ElectionTiming;
+import io.muster.raft.Input;
+import io.muster.raft.Message;
+import io.muster.raft.ReplicaConfig;
+import io.muster.raft.Status;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class NodeLoopTest {
+    private final List<Input> steps = new ArrayList<>();
+    private final PlainGroupContext wiring =
+            new PlainGroupContext(new ElectionTiming(10, 100, 50, 26, 20), new Steps());
+    private final Sleepy transport = new Sleepy();
+    private final TickClock clock =
+            new TickClock(0, wiring.wiring(1).node().config().timing());
+    private final NodeLoop loop = new NodeLoop(transport, clock, new Nobody(), 10);
+
+    /** Takes its time, and brings a message that was sent a moment before it returns. */
+    private final class Sleepy implements Transport {
+        private long sleeps;
+
+        @Override
+        public void poll(long timeoutNanos, Receiver receiver) {
+            if (sleeps > 0) {
+                wiring.now += sleeps;
+                sleeps = 0;
+                receiver.onMessage(new Message.Heartbeat(1, 2, 1, 1, 1, 0, 0, true, false));
+            }
+        }
+
+        @Override
+        public boolean send(Message message) {
+            return true;
+        }
+
+        @Override
+        public boolean send(long peer, Call call) {
+            return true;
+        }
+
+        @Override
+        public boolean connected(long peer) {
+            return true;
+        }
+
+        @Override
+        public void wakeup() {}
+
+        @Override
+        public void peers(List<PeerAddress> addresses) {}
+
+        @Override
+        public void close() {}
+    }
+
+    private final class Steps implements StepObserver {
+        @Override
+        public void created(ReplicaConfig config, Status status) {}
+
+        @Override
+        public void stepping(int group, Input input) {
+            steps.add(input);
+        }
+
+        @Override
+        public void stepped(int group, Input input, List<Effect> effects, Status status) {}
+
+        @Override
+        public void reading(int group, long index, long applied) {}
+
+        @Override
+        public void known(int group, Consistency level) {}
+    }
+
+    private static final class Nobody implements NodeLoop.Life {
+        @Override
+        public void ticked(long nowNanos) {}
+
+        @Override
+        public boolean mayCount(long peer) {
+            return true;
+        }
+
+        @Override
+        public void identified(PeerAddress address, Hello who) {}
+
+        @Override
+        public void halt(String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public MusterException closing(@Nullable CommandId id) {
+            throw new AssertionError("nobody closes");
+        }
+    }
+
+    /** One turn, as the thread of the loop takes it. */
+    private void turn() {
+        long now = wiring.now;
+        if (loop.doWork(now) == 0) {
+            loop.idle(now);
+        }
+    }
+
+    /** An entry for a group that the log has forgotten would stop the whole node. */
+    @Test
+    void aMotionThatComesAfterTheEndOfItsGroupIsRefused() {
+        GroupContext group = wiring.wiring(1);
+        GroupDriver driver = new GroupDriver(group, loop);
+        group.tenure().end();
+        List<@Nullable MusterException> answers = new ArrayList<>();
+        driver.ask(AdminRequest.members(List.of(MemberChange.addLearner("n2", "n2:9993"))), answers::add);
+        assertInstanceOf(GroupException.class, answers.getFirst());
+    }
+
+    @Test
+    @Tag("RD4")
+    void aMessageIsNeverTakenForOlderThanItIs() {
+        loop.add(new GroupDriver(wiring.wiring(1, 2, 3), loop));
+        turn();
+        // the thread sleeps for ten seconds between a look at the clock and the socket: a voter that took the heartbeat
+        // for ten seconds old would not feel bound by it
+        transport.sleeps = 10_000 * MILLI;
+        while (steps.stream().noneMatch(Input.Received.class::isInstance)) {
+            turn();
+        }
+        Input.Tick last = steps.stream()
+                .takeWhile(step -> !(step instanceof Input.Received))
+                .filter(Input.Tick.class::isInstance)
+                .map(Input.Tick.class::cast)
+                .reduce((one, next) -> next)
+                .orElseThrow();
+        assertEquals(clock.tickAt(wiring.now), last.now());
+    }
+}

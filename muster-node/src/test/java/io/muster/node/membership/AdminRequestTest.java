@@ -1,0 +1,128 @@
+package io.muster.node.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.MemberChange;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.storage.InitialVoters;
+import io.muster.raft.Membership;
+import io.muster.raft.Membership.Change;
+import io.muster.raft.Membership.Standing;
+import io.muster.wire.NodeKey;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AdminRequestTest {
+    private static final Membership THREE =
+            InitialVoters.of(List.of("n1", "n2", "n3")).membership();
+    private static final Membership WITH_LEARNER = THREE.with(
+            List.of(new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true).encode())));
+
+    private static List<Change> open(Membership group, MemberChange... changes) {
+        return AdminRequest.members(List.of(changes)).against(group, AdminRequestTest::spoken, key -> true);
+    }
+
+    /** What is known of a member that has introduced itself. */
+    private static MemberInfo spoken(long key, MemberInfo logged) {
+        return logged.at("h" + key + ":1");
+    }
+
+    private static Change change(String id, Standing standing, MemberInfo profile) {
+        return new Change(NodeKey.of(id), standing, profile.encode());
+    }
+
+    @Test
+    void whatIsSoAlreadyNeedsNoChange() {
+        assertEquals(List.of(), open(WITH_LEARNER, MemberChange.add("n4", "h4:4")));
+        assertEquals(List.of(), open(THREE, MemberChange.promote("n1"), MemberChange.remove("n9")));
+    }
+
+    /** Seeds 315522 and 3009410: founders do not stand in the log as what they are; the last vote was a witness. */
+    @Test
+    void aWitnessAloneIsNoClusterAlsoIfTheLogDoesNotCallItOne() {
+        AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
+        assertEquals(
+                2, others.against(THREE, AdminRequestTest::spoken, key -> true).size());
+        IllegalArgumentException refused = assertThrows(
+                IllegalArgumentException.class,
+                () -> others.against(
+                        THREE, (key, logged) -> spoken(key, logged).witness(key == NodeKey.of("n1")), key -> true));
+        assertEquals("no voter with a state would be left", refused.getMessage());
+        IllegalArgumentException early = assertThrows(
+                IllegalArgumentException.class, () -> others.against(THREE, (key, logged) -> logged, key -> true));
+        assertTrue(String.valueOf(early.getMessage()).contains("[n1] have not spoken"), early.getMessage());
+    }
+
+    @Test
+    void somebodyMustBeLeftWhoMayLead() {
+        AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));
+        IllegalArgumentException refused = assertThrows(
+                IllegalArgumentException.class,
+                () -> others.against(THREE, AdminRequestTest::spoken, key -> key != NodeKey.of("n1")));
+        assertTrue(String.valueOf(refused.getMessage()).contains("[n1] never do"), refused.getMessage());
+    }
+
+    @Test
+    void aNewMemberIsALearnerThatRisesUnlessItIsAskedOtherwise() {
+        assertEquals(
+                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, true))),
+                open(THREE, MemberChange.add("n5", "h5:5")));
+        assertEquals(
+                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, false))),
+                open(THREE, MemberChange.addLearner("n5", "h5:5")));
+        assertEquals(
+                List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h7:7", 0, true))),
+                open(WITH_LEARNER, MemberChange.addLearner("n4", "h7:7")),
+                "it has moved, and still wants to vote");
+        assertEquals(List.of(), open(WITH_LEARNER, MemberChange.addLearner("n4", "h4:4")));
+    }
+
+    @Test
+    void severalChangesComeInOneStep() {
+        assertEquals(
+                List.of(
+                        change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false)),
+                        new Change(NodeKey.of("n1"), Standing.GONE, null),
+                        change("n2", Standing.LEARNER, MemberInfo.of("n2"))),
+                open(WITH_LEARNER, MemberChange.promote("n4"), MemberChange.remove("n1"), MemberChange.demote("n2")));
+    }
+
+    private static List<MemberChange> towards(Membership group, Membership model) {
+        return AdminRequest.towards(group, model).changes();
+    }
+
+    @Test
+    void aGroupGetsTheMembersOfAnotherOne() {
+        assertEquals(List.of(), towards(WITH_LEARNER, WITH_LEARNER));
+        assertEquals(List.of(MemberChange.add("n4", "h4:4")), towards(THREE, WITH_LEARNER));
+        assertEquals(List.of(MemberChange.remove("n4")), towards(WITH_LEARNER, THREE));
+        Membership four =
+                WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false))));
+        assertEquals(List.of(), towards(WITH_LEARNER, four.settled()), "it will vote as soon as it can");
+        Membership observed =
+                WITH_LEARNER.with(List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false))));
+        assertEquals(List.of(MemberChange.demote("n4")), towards(four.settled(), observed));
+        assertEquals(List.of(MemberChange.promote("n4")), towards(observed, four.settled()));
+        assertEquals(List.of(MemberChange.addLearner("n4", "h4:4")), towards(THREE, observed));
+    }
+
+    @Test
+    void whoeverIsNoMemberCannotBePromotedOrDemoted() {
+        assertThrows(IllegalArgumentException.class, () -> open(THREE, MemberChange.promote("n4")));
+        assertThrows(IllegalArgumentException.class, () -> open(THREE, MemberChange.demote("n4")));
+    }
+
+    @Test
+    void motionsTravelAndGarbageIsNone() {
+        AdminRequest members =
+                AdminRequest.members(List.of(MemberChange.add("n5", "[::1]:5"), MemberChange.remove("n1")));
+        assertEquals(members, AdminRequest.decode(members.encode().toArray()));
+        AdminRequest leader = AdminRequest.leader(77);
+        assertEquals(leader, AdminRequest.decode(leader.encode().toArray()));
+        assertNull(AdminRequest.decode(new byte[] {1, 2, 3}));
+        assertNull(AdminRequest.decode(new byte[] {(byte) 0x80}));
+    }
+}

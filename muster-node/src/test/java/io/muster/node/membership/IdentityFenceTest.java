@@ -1,0 +1,32 @@
+package io.muster.node.membership;
+
+import static io.muster.node.fixture.Hellos.n2;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.node.fixture.AdmissionFixture;
+import io.muster.raft.EntryId;
+import io.muster.raft.Message;
+import io.muster.wire.HandshakeInfo.Wish;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IdentityFenceTest extends AdmissionFixture {
+    /** Seed 6406735: the leader of one group had been removed from the other, and ignored all reads of a new member. */
+    @Test
+    void aGroupThatNamesNewDataHearsThemThoughTheLogOfAnotherHasEnded() {
+        assertNull(answer(5, 1, 100));
+        status = status(naming(5), 3, 3);
+        assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 9), false));
+        assertTrue(door.isBehind(N2));
+
+        IdentityFence ended = recognition(1);
+        IdentityFence led = new IdentityFence(2, N1, door, () -> naming(6));
+        for (Message asked : List.of(
+                new Message.ReadIndex(2, N2, N1, 1, 1), new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {
+            assertFalse(ended.hears(asked));
+            assertTrue(led.hears(asked));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.muster.node.membership;
+
+import static io.muster.node.fixture.Hellos.n2;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.log.FileDevice;
+import io.muster.node.fixture.AdmissionFixture;
+import io.muster.node.fixture.LogLines;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.node.peer.NodeMetadataFile;
+import io.muster.node.storage.InitialVoters;
+import io.muster.raft.EntryId;
+import io.muster.raft.Input;
+import io.muster.raft.Message;
+import io.muster.wire.HandshakeInfo.Wish;
+import io.muster.wire.Hello;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node that decides alone, as far as it knows: nobody could keep it from leading. */
+class OnlyVoterTest extends AdmissionFixture {
+    /** It would lead beside them: nobody whom it does not know can refuse it. */
+    @Test
+    void theFirstNodeOfAClusterThatHasGrownLearnsFromThoseWhoAskThatItsDataAreLost() {
+        Hello member = n2(5, 3, 100, Wish.NOTHING, 4);
+        standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
+        try (LogLines log = new LogLines()) {
+            door.asked(member);
+            door.asked(member);
+            assertFalse(door.astray(), "it may have a wrong address, and belong to another cluster");
+            assertEquals(1, log.with("there are two clusters now").size(), "but somebody has to look");
+        }
+        standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
+        door.asked(n2(5, 3, 100, Wish.VOTER, 0));
+        assertFalse(door.astray(), "it is about to join");
+        door.asked(member);
+        assertTrue(door.astray());
+        assertTrue(String.valueOf(door.complaint()).contains("empty muster.data.dir"));
+        assertEquals(new Input.Disowned(true), recognition(1).takeDisowned());
+
+        standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
+        door.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
+        assertTrue(door.astray(), "it knows these very data, and they have forgotten it");
+    }
+
+    private void standsAloneWithoutAName(NodeMetadata own, boolean disowned) {
+        NodeMetadataFile file = NodeMetadataFile.open(new FileDevice(directory), own);
+        file.write(own);
+        open(file);
+        status = status(InitialVoters.of(List.of("n1")).membership(), 1, 1);
+        assertEquals(disowned ? new Input.Disowned(true) : null, recognition(1).takeDisowned());
+    }
+
+    /** Seed 4031639: n1 had the only vote once, was removed, and reads the log again from the start. */
+    @Test
+    void whoeverCameLaterIsNotMeantByTheConfigurationOfTheFounders() {
+        standsAloneWithoutAName(NodeMetadata.fresh(7, false), false);
+        standsAloneWithoutAName(NodeMetadata.fresh(7, false).renewed(8), true);
+        standsAloneWithoutAName(NodeMetadata.fresh(7, true), true);
+        IdentityFence group = recognition(1);
+        assertEquals(new Input.Disowned(true), group.takeDisowned());
+        assertNull(group.takeDisowned(), "told once");
+        assertFalse(group.says(new Message.Vote(1, N1, N2, 5, true, 1, new EntryId(8, 4), false)));
+        status = status(naming("n1", 7), 3, 3);
+        assertEquals(new Input.Disowned(false), group.takeDisowned());
+
+        standsAloneWithoutAName(NodeMetadata.fresh(7, true).settled(), false);
+        assertEquals(new Input.Disowned(true), recognition(-5).takeDisowned(), "nobody knows when this one began");
+    }
+}

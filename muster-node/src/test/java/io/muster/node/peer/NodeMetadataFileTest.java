@@ -1,0 +1,146 @@
+package io.muster.node.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.log.CrashDevice;
+import io.muster.log.FileDevice;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.node.fixture.Directories;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeMetadataFileTest {
+    private static final NodeMetadata FRESH = NodeMetadata.fresh(11, true);
+
+    @TempDir
+    Path directory;
+
+    private NodeMetadataFile open() {
+        return NodeMetadataFile.open(new FileDevice(directory), FRESH);
+    }
+
+    private void damage(int slot) {
+        try (LogDevice.File file = new FileDevice(directory).open(NodeMetadataFile.NAME)) {
+            file.write(slot * (8L << 10) + 100, ByteBuffer.wrap(new byte[] {1}));
+        }
+    }
+
+    @Test
+    void everythingComesBack() {
+        NodeMetadata full = new NodeMetadata(
+                -3,
+                7,
+                true,
+                false,
+                Map.of(5L, new NodeMetadata.Met(1, 2, 3), 6L, new NodeMetadata.Met(-1, Long.MAX_VALUE, -3)));
+        open().write(full);
+        assertEquals(full, open().diary());
+        open().write(full.takenIn(77).settled());
+        assertEquals(full.takenIn(77).settled(), open().diary());
+        assertTrue(open().keeps());
+    }
+
+    @Test
+    void asManyPeersFitAsAreRemembered() {
+        NodeMetadata full = FRESH;
+        for (long key = 1; key <= NodeMetadata.MET_MAX; key++) {
+            full = full.meeting(key, new NodeMetadata.Met(key, key, key)).started(-key);
+        }
+        assertEquals(NodeMetadata.LIVES_MAX, full.lives().size());
+        open().write(full);
+        assertEquals(full, open().diary());
+    }
+
+    @Test
+    void aDamagedPageGivesWayToTheOneBeforeAndTwoOfThemToANewDiary() {
+        NodeMetadataFile file = open();
+        file.write(FRESH.started(1));
+        file.write(FRESH.started(1).started(2));
+        damage(0);
+        assertEquals(FRESH.started(1), open().diary());
+        damage(1);
+        assertEquals(FRESH, open().diary());
+        assertEquals(FRESH, open().diary(), "and that one is whole again");
+    }
+
+    /** Seeds 6239299 and 6264140: peers had met a start that the diary then forgot, and took it for an old copy. */
+    @Test
+    void aDurablePageOutlivesAFailedForceAndAPowerLossAtTheNextStart() {
+        NodeMetadata met = FRESH.started(1);
+        for (int seed = 0; seed < 100; seed++) {
+            CrashDevice disk = new CrashDevice();
+            NodeMetadataFile first = NodeMetadataFile.open(disk, FRESH);
+            first.write(met);
+            disk.forgetOnFailedForce(true);
+            disk.failAt(CrashDevice.Op.FORCE);
+            assertThrows(LogFailedException.class, () -> first.write(met.settled()));
+            disk.failWith((op, name) -> {});
+
+            NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);
+            disk.crashAfter(seed % 4);
+            assertThrows(CrashDevice.Crash.class, () -> LongStream.range(2, 9)
+                    .forEach(life -> second.write(second.diary().started(life))));
+            disk.restart(new SplittableRandom(seed), 4);
+            assertTrue(NodeMetadataFile.open(disk, FRESH).diary().lives().contains(1L), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aDiaryWhoseMakerWasKilledOutlivesAPowerLoss() {
+        CrashDevice disk = new CrashDevice();
+        disk.failAt(CrashDevice.Op.FORCE_DIRECTORY);
+        assertThrows(LogFailedException.class, () -> NodeMetadataFile.open(disk, FRESH));
+        disk.failWith((op, name) -> {});
+        NodeMetadataFile.open(disk, FRESH).write(FRESH.started(1));
+        disk.restart(new SplittableRandom(1), 0);
+        assertEquals(FRESH.started(1), NodeMetadataFile.open(disk, FRESH).diary());
+    }
+
+    @Test
+    void thePageThatAStartHasFoundIsThereAfterAPowerLoss() {
+        CrashDevice disk = new CrashDevice();
+        NodeMetadataFile first = NodeMetadataFile.open(disk, FRESH);
+        disk.forgetOnFailedForce(true);
+        disk.failAt(CrashDevice.Op.FORCE);
+        assertThrows(LogFailedException.class, () -> first.write(FRESH.started(1)));
+        disk.failWith((op, name) -> {});
+        NodeMetadata found = NodeMetadataFile.open(disk, FRESH).diary();
+        disk.restart(new SplittableRandom(1), 0);
+        assertEquals(found, NodeMetadataFile.open(disk, FRESH).diary());
+    }
+
+    /** Seed 10001162: a full disk had left the beginning of a file, and each start failed at its end. */
+    @Test
+    void aFileThatIsTooShortIsMadeAnewWithWhatStandsInIt() throws IOException {
+        open().write(FRESH.started(1));
+        open().write(FRESH.started(1).started(2));
+        try (FileChannel file = FileChannel.open(directory.resolve(NodeMetadataFile.NAME), StandardOpenOption.WRITE)) {
+            file.truncate(12 << 10);
+        }
+        assertEquals(FRESH.started(1).started(2), open().diary());
+        assertEquals(16 << 10, Files.size(directory.resolve(NodeMetadataFile.NAME)));
+    }
+
+    @Test
+    void aDiskThatRefusesIsNamedWithFileAndOffset() {
+        NodeMetadataFile file = open();
+        Directories.wipe(directory);
+        LogFailedException failed = assertThrows(LogFailedException.class, () -> file.write(FRESH.started(1)));
+        assertTrue(String.valueOf(failed.getMessage()).startsWith("node.diary at offset"), failed::toString);
+        assertEquals(FRESH, file.diary(), "what is not durable does not stand in it");
+        assertFalse(NodeMetadataFile.inMemory(FRESH).keeps());
+    }
+}

@@ -1,0 +1,86 @@
+package io.muster.node.snapshots;
+
+import io.muster.log.CrashDevice;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotDownload.Pace;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.snapshot.Snapshots;
+import io.muster.wire.Call;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A courier with a disk of its own, and a note of all that it said. */
+final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
+    /** A call on its way. */
+    record Sent(long from, long to, Call call) {}
+
+    final long key;
+    final CrashDevice disk = new CrashDevice();
+    final List<String> news = new ArrayList<>();
+    private final Pace pace;
+    private final Consumer<Sent> wire;
+    SnapshotStore store;
+    SnapshotWorker courier;
+
+    /** Starts on an empty disk. */
+    SnapshotWorkerNode(long key, Pace pace, Consumer<Sent> wire) {
+        this.key = key;
+        this.pace = pace;
+        this.wire = wire;
+        this.store = Snapshots.open(disk);
+        this.courier = new SnapshotWorker(store, pace, key << 32, this);
+    }
+
+    /** Another process on the same disk. */
+    void restart(long seed) {
+        store = Snapshots.open(disk);
+        courier = new SnapshotWorker(store, pace, seed << 32, this);
+    }
+
+    void offer(SnapshotWorkerNode from, int group, SnapshotMark mark, SnapshotWorkerNode... followers) {
+        List<Long> keys = Stream.of(followers).map(node -> node.key).toList();
+        courier.tasks().offer(new SnapshotTask.Offered(from.key, group, mark, keys));
+    }
+
+    void receive(Sent sent) {
+        switch (sent.call) {
+            case Call.SnapshotAsk ask -> courier.tasks().offer(new SnapshotTask.Asked(sent.from, ask));
+            case Call.SnapshotPiece piece -> courier.pieces().offer(new SnapshotTask.Arrived(sent.from, piece));
+            case Call.SnapshotHeld held -> courier.tasks().offer(new SnapshotTask.Held(sent.from, held));
+            case Call.Propose propose -> throw new AssertionError(propose);
+            case Call.Reply reply -> throw new AssertionError(reply);
+        }
+    }
+
+    @Override
+    public void send(long peer, Call call) {
+        wire.accept(new Sent(key, peer, call));
+    }
+
+    @Override
+    public void taken(int group, SnapshotMark mark, long retain) {
+        news.add("taken " + group + "/" + mark.last().index());
+    }
+
+    @Override
+    public void fetched(int group, SnapshotMark mark) {
+        news.add("fetched " + group + "/" + mark.last().index());
+    }
+
+    @Override
+    public void present(int group, SnapshotMark mark) {
+        news.add("fetched " + group + "/" + mark.last().index());
+    }
+
+    @Override
+    public void failed(int group, SnapshotMark mark, String why) {
+        news.add("failed " + group + "/" + mark.last().index() + ": " + why);
+    }
+
+    @Override
+    public void unreadable(int group, RuntimeException why) {
+        news.add("unreadable " + group + ": " + why.getMessage());
+    }
+}

@@ -1,0 +1,136 @@
+package io.muster.node.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.MusterConfig;
+import io.muster.duty.Bell;
+import io.muster.duty.Mailbox;
+import io.muster.log.MemoryDevice;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.call.Waiter;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.fixture.Journal;
+import io.muster.node.snapshots.SnapshotProgress;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.snapshot.SnapshotStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** A group that is hardly written, beside others that are. */
+class SnapshotSchedulerTest {
+    private static final long BYTES = 1 << 20;
+    private static final MusterConfig.Snapshots CONFIG =
+            new MusterConfig.Snapshots(1_000, BYTES, 4, Duration.ofHours(1), 100, 1 << 30);
+
+    private final Bell courierBell = new Bell();
+    private final Mailbox<SnapshotTask> courier = new Mailbox<>(SnapshotTask.class, 16, courierBell);
+    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
+    private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
+    private long logged;
+    private long now;
+    private final SnapshotScheduler taker = new SnapshotScheduler(
+            SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 10),
+            CONFIG,
+            courier,
+            loop,
+            new NodeMetrics(),
+            () -> logged,
+            new ApplyProgress(() -> now));
+
+    private void write(int count) {
+        write(state, count);
+    }
+
+    private void write(GroupStateMachine state, int count) {
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            entries.add(new Entry(state.applied() + i, 1, EntryKind.NOOP, Payload.EMPTY));
+        }
+        state.apply(entries, () -> {});
+        taker.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), now);
+    }
+
+    private List<SnapshotTask> tasks() {
+        List<SnapshotTask> tasks = new ArrayList<>();
+        courier.drain(tasks::add);
+        return tasks;
+    }
+
+    @Test
+    void itIsWrittenOutOnceTheOthersHaveWrittenMuchAndKeepsNoMoreThanItHas() {
+        write(3);
+        logged += 4 * BYTES - 1;
+        taker.look(0);
+        assertEquals(List.of(), tasks());
+        logged++;
+        taker.look(0);
+        SnapshotProgress due =
+                switch (tasks().getFirst()) {
+                    case SnapshotTask.Save save -> save.due;
+                    case SnapshotTask.Finish finish -> finish.due;
+                    case SnapshotTask other -> throw new AssertionError(other);
+                };
+        assertEquals(3, due.retain, "a hundred entries may be those of a month");
+
+        due.tail = state.mark();
+        due.end();
+        taker.look(0);
+        assertEquals(0, loop.drain(event -> {}));
+        logged += 4 * BYTES;
+        taker.look(0);
+        assertEquals(1, loop.drain(event -> {}), "without anything new what it has kept for followers goes as well");
+    }
+
+    /** The applier may not look once while it is under way: it writes the state itself, or nobody calls. */
+    @Test
+    void theNextOneWaitsAsLongAsTheLastOneTook() {
+        write(1_000);
+        now = 50;
+        ((SnapshotTask.Finish) tasks().getFirst()).due.end();
+        write(1_000);
+        taker.look(99);
+        assertEquals(List.of(), tasks());
+        taker.look(100);
+        assertEquals(1, tasks().size());
+    }
+
+    /** A small state is saved before the applier has taken its next step. */
+    @Test
+    void aCourierWhoIsThroughAtOnceGetsTheNextOneToo() {
+        WitnessState frozen = new WitnessState("g");
+        List<SnapshotTask> saved = new ArrayList<>();
+        courierBell.wakeBy(() -> courier.drain(task -> {
+            saved.add(task);
+            ((SnapshotTask.Save) task).due.end();
+        }));
+        for (int round = 1; round <= 2; round++) {
+            courierBell.sleep();
+            write(frozen, 1_000);
+            assertEquals(round, saved.size());
+        }
+    }
+
+    @Test
+    void whoeverHasMuchToWriteOutDoesSoMoreRarely() {
+        write(1);
+        logged += 4 * BYTES;
+        taker.look(0);
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;
+        due.size = 10 * BYTES;
+        due.end();
+        write(1);
+        taker.look(0);
+        logged += 40 * BYTES - 1;
+        taker.look(0);
+        assertEquals(List.of(), tasks());
+        logged++;
+        taker.look(0);
+        assertEquals(1, tasks().size());
+    }
+}

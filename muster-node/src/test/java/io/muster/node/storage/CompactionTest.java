@@ -1,0 +1,153 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.WriteOptions;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CompactionTest extends WithCluster {
+    private void write(int from, int to) {
+        Cluster.Member leader = cluster.leader();
+        for (int i = from; i <= to; i++) {
+            assertEquals(i, leader.write("line " + i));
+        }
+    }
+
+    private static long snapshot(Cluster.Member member) {
+        return member.status().snapshotIndex();
+    }
+
+    private Cluster often(int nodes) {
+        return Cluster.of(directory, nodes)
+                .with("muster.snapshot.entries", "40")
+                .with("muster.compaction.retain-entries", "5");
+    }
+
+    @Test
+    void aRestartGoesOnFromTheSnapshotAndAppliesOnlyTheRest() {
+        cluster = often(1);
+        cluster.start(0);
+        write(1, 100);
+        Await.until("there is a snapshot", () -> snapshot(cluster.get(0)) > 60);
+        cluster.stop(0);
+        Cluster.Member again = cluster.start(0);
+        assertEquals(100, again.read().size());
+        assertEquals(101, again.write("line 101"));
+        assertTrue(again.journal().applied() < 60, "the log was applied from its beginning");
+    }
+
+    @Test
+    void aFollowerThatWasAwayForLongGetsASnapshotAndThenTheRest() {
+        cluster = often(3);
+        cluster.startFirst(3);
+        write(1, 10);
+        cluster.converge();
+        int away = cluster.indexOf(cluster.others(cluster.leader()).get(0));
+        cluster.stop(away);
+        write(11, 200);
+        Await.until("the log of the leader begins later", () -> snapshot(cluster.leader()) > 100);
+        Await.until("no later snapshot is due", () -> cluster.running().stream()
+                .allMatch(each -> each.status().lastIndex() - snapshot(each) < 40));
+        Cluster.Member back = cluster.start(away);
+        Await.until("it is ready", () -> back.status().ready());
+        assertEquals(200, back.local().size(), "whoever is ready after a start has everything");
+        cluster.converge();
+        assertTrue(back.journal().applied() < 150, "it was sent the whole log");
+        assertEquals(1, back.node().metrics().get("muster_snapshot_installs_total"));
+        Map<String, Long> leader = cluster.leader().node().metrics();
+        assertTrue(leader.getOrDefault("muster_snapshot_total{outcome=\"taken\"}", 0L) > 1, leader.toString());
+        assertTrue(leader.getOrDefault("muster_snapshot_bytes_total", 0L) > 0, leader.toString());
+        assertTrue(leader.getOrDefault("muster_snapshot_index{group=\"default\"}", 0L) > 100, leader.toString());
+        cluster.stop(away);
+        cluster.start(away);
+        cluster.converge();
+    }
+
+    private long taken() {
+        return cluster.get(0).node().metrics().getOrDefault("muster_snapshot_total{outcome=\"taken\"}", 0L);
+    }
+
+    private void writeUntil(String key, String value, int chars, int snapshots) {
+        cluster = Cluster.of(directory, 1).with(key, value);
+        cluster.start(0);
+        String line = "x".repeat(chars);
+        Await.until(snapshots + " snapshots", () -> {
+            cluster.leader().write(line);
+            return taken() >= snapshots;
+        });
+    }
+
+    @Test
+    void aSnapshotIsTakenAfterSoManyBytes() {
+        writeUntil("muster.snapshot.bytes", "64KiB", 16 << 10, 1);
+        assertTrue(cluster.get(0).status().lastIndex() < 20, "after 64 KiB");
+    }
+
+    /** The first one comes after 16 MiB, since there is none to compare with; the next ones by the default after 64. */
+    @Test
+    void aSnapshotIsTakenWhenTheLogHasOutgrownTheState() {
+        writeUntil("muster.snapshot.log-ratio", "1", 60_000, 2);
+        assertTrue(cluster.get(0).status().lastIndex() < 1_000, "after as many bytes as the state has");
+    }
+
+    @Test
+    void aSnapshotIsTakenAfterSomeTimeIfAnythingHasChanged() {
+        cluster = Cluster.of(directory, 1).with("muster.snapshot.interval", "1s");
+        cluster.start(0);
+        cluster.leader().write("the only one");
+        Await.until("there is a snapshot", () -> taken() > 0);
+    }
+
+    /** A thousand entries stay for followers: in a group that gets one an hour they would hold the log for weeks. */
+    @Test
+    void aGroupThatIsHardlyWrittenDoesNotHoldTheLogOfAll() {
+        cluster = Cluster.of(directory, 1)
+                .twoGroups()
+                .with("muster.limits.command-size", "128KiB")
+                .with("muster.log.segment-size", "4MiB")
+                .with("muster.snapshot.bytes", "64KiB");
+        cluster.start(0);
+        Cluster.Member leader = cluster.leader();
+        Await.until("the other group leads too", () -> leader.node().leadingTerm(Cluster.SECOND) > 0);
+        String line = "x".repeat(60_000);
+        Await.until("segments go", () -> {
+            for (int i = 0; i < 20; i++) {
+                leader.write(line);
+            }
+            leader.node()
+                    .group(Cluster.SECOND)
+                    .submit(new byte[] {'y'}, WriteOptions.of(Duration.ofSeconds(30)))
+                    .join();
+            return leader.node().metrics().getOrDefault("muster_log_segments_gone_total", 0L) > 1;
+        });
+    }
+
+    /** Its members are those of the other groups, of which the log holds no configuration any more. */
+    @Test
+    void aGroupThatTheApplicationGetsLaterBeginsBesideACompactedLog() {
+        cluster = often(1);
+        cluster.start(0);
+        write(1, 100);
+        Await.until("there is a snapshot", () -> snapshot(cluster.get(0)) > 60);
+        cluster.stop(0);
+        cluster.moreGroups(List.of("later")).start(0);
+        Await.until("it has a leader", () -> cluster.get(0).node().leadingTerm("later") > 0);
+    }
+
+    @Test
+    void aClusterWithoutFilesKeepsItsLogShortToo() {
+        cluster = often(1).with("muster.data.dir", "memory:");
+        cluster.start(0);
+        write(1, 100);
+        Await.until("there is a snapshot", () -> snapshot(cluster.get(0)) > 60);
+        write(101, 110);
+        assertEquals(110, cluster.get(0).read().size());
+    }
+}

@@ -1,0 +1,104 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.MusterConfig;
+import io.muster.log.CrashDevice;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.fixture.LogLines;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node warns while there still is room on its disk (fault F7); {@link DiskFullTest} has what comes after that. */
+class DiskSpaceMonitorTest {
+    private static final long MIB = 1 << 20;
+
+    private final CrashDevice disk = new CrashDevice();
+    private final NodeHealth health = new NodeHealth();
+    private final NodeMetrics metrics = new NodeMetrics();
+    private final DiskSpaceMonitor watermark = markedAt(5);
+
+    private DiskSpaceMonitor markedAt(int percent) {
+        MusterConfig.Storage storage =
+                new MusterConfig.Storage(Path.of("/data/n1"), MusterConfig.Fsync.GROUP, 64 * MIB, percent, List.of());
+        return new DiskSpaceMonitor(disk, storage, health, metrics);
+    }
+
+    /** A look at a disk of 1000 MiB. */
+    private void look(long freeMebibytes) {
+        disk.capacity(1000 * MIB);
+        disk.room(freeMebibytes * MIB);
+        watermark.look();
+    }
+
+    private long free() {
+        return metrics.values().getOrDefault("muster_disk_free_bytes", -2L);
+    }
+
+    @Test
+    void warnsBelowTheMarkAndIsQuietWellAboveIt() {
+        look(50);
+        assertNull(health.warning(), "at the mark");
+        look(49);
+        assertEquals(
+                "MUSTER-0205 only 4.9% of the disk of /data/n1 is free, 49 MiB, and muster.disk.low-watermark is 5%:"
+                        + " free some space there before the log needs it",
+                health.warning());
+        assertEquals(49 * MIB, free());
+        look(59);
+        assertTrue(String.valueOf(health.warning()).contains("5.9%"), "a little more is not enough, and it is told");
+        look(60);
+        assertNull(health.warning());
+        look(50);
+        assertNull(health.warning(), "from above it counts from the mark on");
+    }
+
+    @Test
+    void theLogIsToldOfEachChangeAndNotOfEachLook() {
+        try (LogLines lines = new LogLines()) {
+            for (int free : new int[] {200, 40, 30, 55, 40, 200, 200}) {
+                look(free);
+            }
+            assertEquals(1, lines.with("MUSTER-0205 only").size());
+            assertEquals(1, lines.with("MUSTER-0205 is over").size());
+            look(10);
+            assertEquals(2, lines.with("MUSTER-0205 only").size());
+        }
+    }
+
+    @Test
+    void otherWarningsStay() {
+        health.warning("MUSTER-0606 one survivor");
+        look(1);
+        assertTrue(String.valueOf(health.warning()).startsWith("MUSTER-0606 one survivor. MUSTER-0205 only"));
+        look(500);
+        assertEquals("MUSTER-0606 one survivor", health.warning());
+    }
+
+    /** File systems say 0 for both, and {@code FileDevice} cannot tell which of them is meant. */
+    @Test
+    void aDiskWithoutAnyRoomIsNotOneThatNobodyKnows() {
+        disk.capacity(1000 * MIB);
+        watermark.look();
+        assertNotNull(health.warning());
+        assertEquals(0, free());
+    }
+
+    @Test
+    void whereNobodyKnowsOrWantsToKnowNobodyIsWarned() {
+        watermark.look();
+        assertEquals(-1, free());
+        disk.room(0);
+        watermark.look();
+        assertNull(health.warning(), "little room, but of how much?");
+        assertEquals(0, free());
+        disk.capacity(1000 * MIB);
+        markedAt(0).look();
+        assertNull(health.warning());
+    }
+}

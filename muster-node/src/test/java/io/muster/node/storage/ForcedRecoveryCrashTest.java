@@ -1,0 +1,146 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.DataDirectory.NewCluster;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.log.CrashDevice;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogDevice;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Cluster;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.HardState;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.Restored;
+import io.muster.raft.Write;
+import io.muster.spi.Storage;
+import io.muster.wire.ClusterId;
+import io.muster.wire.NodeKey;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** The power fails while a new cluster is made, at every operation on the disk. */
+class ForcedRecoveryCrashTest {
+    private static final Path NOWHERE = Path.of("nowhere");
+    private static final List<Integer> GROUPS = List.of(1, 7);
+    private static final int LAST = 30;
+
+    private final MusterConfig config = Cluster.of(NOWHERE, 3)
+            .with("muster.log.segment-size", "1MiB")
+            .with("muster.limits.command-size", "64KiB")
+            .config(0);
+    private final NodeStorage.Origin founders =
+            NodeStorage.Origin.founding(InitialVoters.of(List.of("n1", "n2", "n3")), "muster");
+
+    private static NodeEnvironment on(LogDevice device) {
+        return new NodeEnvironment() {
+            @Override
+            public LogDevice device(Path directory) {
+                return device;
+            }
+
+            @Override
+            public Runnable lock(Path directory) {
+                return () -> {};
+            }
+        };
+    }
+
+    private NodeStorage start(LogDevice device) {
+        return NodeStorage.open(config, founders, GROUPS, on(device), Storage.STANDARD);
+    }
+
+    /** Data of a node whose last entries were never known to be committed. */
+    private CrashDevice used() {
+        CrashDevice device = new CrashDevice();
+        NodeStorage storage = start(device);
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 2; i <= LAST; i++) {
+            entries.add(new Entry(i, 3, EntryKind.COMMAND, Payload.wrap(new byte[i])));
+        }
+        for (int group : GROUPS) {
+            storage.log()
+                    .write(List.of(
+                            new Write.Append(group, 1, entries),
+                            new Write.SaveHardState(group, 2, new HardState(5, NodeKey.of("n2"), LAST - 4))));
+        }
+        storage.log().force();
+        // no clean stop: that is how such nights begin
+        return device.copy();
+    }
+
+    private static NewCluster goOn(CrashDevice device) {
+        return new ForcedRecovery(device, IdentityFile.peek(device).orElseThrow(), on(device))
+                .goOn(Storage.STANDARD, NOWHERE);
+    }
+
+    /** Whether the node is the only voter; it must hold all entries in any case. */
+    private static boolean isAlone(NodeStorage storage, int group) {
+        Restored held = storage.restored(group);
+        assertEquals(
+                LAST - 1, storage.log().read(group, 2, LAST, Long.MAX_VALUE).size());
+        Membership members = Membership.decode(held.configs().getLast().payload());
+        boolean alone = members.members().size() == 1;
+        if (alone) {
+            assertEquals(held.terms().lastIndex(), held.hardState().commit(), "all that it holds is committed");
+            assertTrue(held.hardState().term() > 5, "no vote is given twice");
+        }
+        return alone;
+    }
+
+    @Test
+    void whateverIsLeftIsTheOldClusterOrTheNewOneOrIsFinishedByTheNextCall() {
+        CrashDevice before = used();
+        SplittableRandom random = new SplittableRandom(7);
+        int refused = 0;
+        boolean crashed = true;
+        for (int operations = 0; crashed; operations++) {
+            CrashDevice device = before.copy();
+            device.crashAfter(operations);
+            try {
+                goOn(device);
+                device.crashAfter(Integer.MAX_VALUE);
+                crashed = false;
+            } catch (CrashDevice.Crash powerFailure) {
+                device.restart(random, 4);
+            }
+            refused += assertOldOrNewOrRefused(device.copy()) ? 0 : 1;
+
+            NewCluster made = goOn(device);
+            assertEquals(GROUPS.size(), made.groups().size());
+            NodeStorage storage = start(device);
+            assertEquals(made.clusterId(), storage.cluster().toString());
+            GROUPS.forEach(group -> assertTrue(isAlone(storage, group)));
+            assertTrue(storage.diary().diary().met().isEmpty());
+            storage.close();
+        }
+        assertNotEquals(0, refused);
+    }
+
+    /** False if no node starts from it. */
+    private boolean assertOldOrNewOrRefused(CrashDevice device) {
+        NodeStorage storage;
+        try {
+            storage = start(device);
+        } catch (DeploymentRejectedException halfMade) {
+            assertTrue(String.valueOf(halfMade.getMessage()).contains("Make the same call again"), halfMade::toString);
+            return false;
+        }
+        ClusterId cluster = Objects.requireNonNull(storage).cluster();
+        for (int group : GROUPS) {
+            assertEquals(!cluster.equals(founders.cluster()), isAlone(storage, group));
+        }
+        storage.close();
+        return true;
+    }
+}

@@ -1,0 +1,201 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.DataDirectory;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterNode;
+import io.muster.log.FileDevice;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogOwner;
+import io.muster.log.LogStore;
+import io.muster.log.MemoryLog;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.LogLines;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.raft.EntryId;
+import io.muster.raft.HardState;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Write;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.Storage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node takes the log and the files that an application brings, and only if they go together. */
+class LogOpenerTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit sets it
+    private Path directory;
+
+    /** A log that is handed over with what it holds. */
+    private record Brought(LogStore log, List<LogOwner> asked) implements Storage {
+        Brought(LogStore log) {
+            this(log, new ArrayList<>());
+        }
+
+        @Override
+        public Optional<LogStore> log(LogOwner owner, Path where) {
+            assertTrue(Files.isDirectory(where));
+            asked.add(owner);
+            return Optional.of(log);
+        }
+    }
+
+    private record FilesAt(Path path) implements Storage {
+        @Override
+        public LogDevice files(LogDevice standard) {
+            return new FileDevice(path);
+        }
+    }
+
+    private NodeStorage open(Storage storage) {
+        NodeStorage.Origin founders = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
+        return NodeStorage.open(
+                Cluster.of(directory, 1).config(0), founders, List.of(1), NodeEnvironment.REAL, storage);
+    }
+
+    private String refused(Storage storage) {
+        DeploymentRejectedException refused = assertThrows(
+                DeploymentRejectedException.class, () -> open(storage).close());
+        return String.valueOf(refused.getMessage());
+    }
+
+    @Test
+    void theLogThatIsBroughtIsTheOneThatIsWritten() {
+        Brought brought = new Brought(new MemoryLog());
+        NodeStorage storage = open(brought);
+        assertEquals(1, brought.log.restored(1).terms().lastIndex(), "the first configuration");
+        assertEquals("n1", brought.asked.get(0).nodeId());
+        assertFalse(Files.exists(directory.resolve("n1/log")));
+        storage.close();
+        assertThrows(RuntimeException.class, brought.log::force, "it was closed with the node");
+    }
+
+    @Test
+    void whatAStartHasReadIsLoggedWithItsRate() {
+        try (LogLines lines = new LogLines()) {
+            open(Storage.STANDARD).close();
+            assertEquals(List.of(), lines.with("opened the log"), "there was none");
+            open(Storage.STANDARD).close();
+            String line = lines.with("opened the log").getFirst();
+            assertTrue(line.matches("opened the log: 0\\.\\d MiB in \\d+ ms, \\d+ MiB/s"), line);
+        }
+    }
+
+    @Test
+    void aLogWithoutItsIdentityIsRefused() {
+        MemoryLog voted = new MemoryLog();
+        voted.write(List.of(new Write.SaveHardState(1, 1, new HardState(3, 7, 0))));
+        String message = refused(new Brought(voted));
+        assertTrue(message.contains("MUSTER-1508 muster.data.dir: ") && message.contains("has no identity"), message);
+        assertFalse(Files.exists(directory.resolve("n1/node.id")), "the next start must not take it for a known node");
+    }
+
+    @Test
+    void anEmptyLogDoesNotReplaceTheSegmentsOfANode() {
+        open(Storage.STANDARD).close();
+        String message = refused(new Brought(new MemoryLog()));
+        assertTrue(message.contains("MUSTER-1508") && message.contains("holds the segments of a log"), message);
+        open(Storage.STANDARD).close();
+    }
+
+    /** Else it would begin anew beside a log with everything in it. */
+    @Test
+    void aNodeThatHadALogOfTheApplicationDoesNotStartWithoutIt() {
+        open(new Brought(new MemoryLog())).close();
+        String message = refused(Storage.STANDARD);
+        assertTrue(message.contains("MUSTER-1508") && message.contains("its application brought"), message);
+    }
+
+    @Test
+    void aLoneNodeThatHasLostTheLogOfItsApplicationDoesNotBeginAnew() {
+        open(new Brought(new MemoryLog())).close();
+        String message = refused(new Brought(new MemoryLog()));
+        assertTrue(message.contains("MUSTER-1508") && message.contains("brings a log that is empty"), message);
+    }
+
+    /** Nobody could tell it what came after the snapshot, though it has met others in its time. */
+    @Test
+    void aNodeThatDecidesAloneDoesNotGoOnFromItsSnapshotWithoutItsLog() throws IOException {
+        NodeStorage before = open(new Brought(new MemoryLog()));
+        before.diary().write(before.diary().diary().meeting(7, new NodeMetadata.Met(1, 2, 3)));
+        Payload members = before.restored(1).configs().get(0).payload();
+        try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
+            snapshot.write(5);
+            snapshot.commit();
+        }
+        before.close();
+        String message = refused(new Brought(new MemoryLog()));
+        assertTrue(message.contains("MUSTER-1508") && message.contains("restore the log"), message);
+    }
+
+    /** Seed 4031639: the snapshot is of a time in which its id was alone, and of another node. */
+    @Test
+    void whoeverHasComeAnewIsNotTheOneThatDecidedAlone() throws IOException {
+        NodeStorage before = open(new Brought(new MemoryLog()));
+        Payload members = before.restored(1).configs().get(0).payload();
+        before.diary().write(before.diary().diary().renewed(8));
+        try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
+            snapshot.write(5);
+            snapshot.commit();
+        }
+        before.close();
+        NodeStorage again = open(new Brought(new MemoryLog()));
+        assertTrue(again.diary().diary().astray(), "it waits for the others");
+        again.close();
+    }
+
+    @Test
+    void aLogOfAnotherNodeIsRefusedWithItsOwnWords() {
+        String message = refused(new Storage() {
+            @Override
+            public Optional<LogStore> log(LogOwner owner, Path where) {
+                throw new LogFailedException("our.log", 0, "belongs to n2", null);
+            }
+        });
+        assertTrue(message.contains("MUSTER-1508 muster.data.dir: our.log at offset 0: belongs to n2"), message);
+    }
+
+    @Test
+    void theFilesMayBeElsewhere() {
+        Path elsewhere = directory.resolve("elsewhere");
+        open(new FilesAt(elsewhere)).close();
+        assertTrue(Files.exists(elsewhere.resolve("node.id")) && Files.exists(elsewhere.resolve("log")));
+        assertFalse(Files.exists(directory.resolve("n1/node.id")));
+    }
+
+    @Test
+    void aCheckDeletesNothingOnADeviceThatIsBrought() {
+        FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
+        open(storage).close();
+        LogDevice files = new FileDevice(storage.path());
+        files.create("snap/begun.tmp", 1).close();
+        DataDirectory.at(directory.resolve("n1"), storage).verify();
+        assertTrue(files.exists("snap/begun.tmp"));
+    }
+
+    @Test
+    void whoeverBringsAStorageNeedsADirectory() {
+        MusterNode.Builder builder = MusterNode.builder()
+                .nodeId("n1")
+                .property("muster.preset", "testing")
+                .port(0)
+                .memory()
+                .storage(new Brought(new MemoryLog()));
+        DeploymentRejectedException refused = assertThrows(DeploymentRejectedException.class, builder::start);
+        assertTrue(String.valueOf(refused.getMessage()).contains("MUSTER-1512 muster.data.dir: "), refused::toString);
+    }
+}

@@ -1,0 +1,118 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.duty.Bell;
+import io.muster.duty.Mailbox;
+import io.muster.log.MemoryLog;
+import io.muster.log.NoRoom;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.fixture.PassingLog;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.raft.Write;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The turns of the log thread. */
+class LogWriterTest {
+    /** A log under load: while it forces one unit, the next one comes. */
+    private static final class BusyLog extends PassingLog {
+        Runnable whileForcing = () -> {};
+
+        BusyLog() {
+            super(new MemoryLog());
+        }
+
+        @Override
+        public void force() {
+            whileForcing.run();
+            super.force();
+        }
+    }
+
+    private long last;
+
+    private LogTask.Unit unit() {
+        last++;
+        Entry entry = new Entry(last, 1, EntryKind.COMMAND, Payload.wrap(new byte[] {1}));
+        return new LogTask.Unit(List.of(new Write.Append(1, last, List.of(entry))));
+    }
+
+    @Test
+    void aTurnEndsAfterOneUnitHoweverMuchIsComing() {
+        BusyLog log = new BusyLog();
+        Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
+        LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {});
+        log.whileForcing = () -> {
+            // bounded, so that a writer that waits for the end of the load fails instead of hanging
+            if (last < 1000) {
+                writer.tasks().offer(unit());
+            }
+        };
+        writer.tasks().offer(unit());
+        for (long turn = 1; turn <= 5; turn++) {
+            assertEquals(1, writer.doWork(turn));
+            assertEquals(turn, log.stats().units());
+        }
+        List<LoopEvent> told = new ArrayList<>();
+        loop.drain(told::add);
+        assertEquals(5, told.size());
+    }
+
+    /** A log that takes nothing but units without a write as long as the disk is full. */
+    private static final class FullLog extends PassingLog {
+        boolean full = true;
+
+        FullLog() {
+            super(new MemoryLog());
+        }
+
+        @Override
+        public void write(List<Write> unit) {
+            if (full && !unit.isEmpty()) {
+                throw NoRoom.exception();
+            }
+            super.write(unit);
+        }
+
+        @Override
+        public void forget(int group) {
+            if (full) {
+                throw NoRoom.exception();
+            }
+            super.forget(group);
+        }
+    }
+
+    /** Who hears of the full disk lets go of the leadership: once, and not each time that the log tries again. */
+    @Test
+    void groupsThatBeginAndEndWaitForRoomLikeUnits() {
+        FullLog log = new FullLog();
+        List<String> told = new ArrayList<>();
+        LogWriter writer = new LogWriter(
+                log, new Mailbox<>(LoopEvent.class, 100, new Bell()), () -> {}, room -> told.add(String.valueOf(room)));
+        long second = 1_000_000_000L;
+        writer.tasks().offer(new LogTask.Open(() -> unit().writes, () -> told.add("begun")));
+        for (long turn = 1; turn <= 5; turn++) {
+            writer.doWork(turn * second);
+        }
+        assertEquals(List.of("NONE"), told);
+        log.full = false;
+        writer.doWork(6 * second);
+        assertEquals(List.of("NONE", "AMPLE", "begun"), told);
+        assertEquals(1, last, "what it begins with is said once");
+        told.clear();
+        log.full = true;
+        writer.tasks().offer(new LogTask.Forget(1, () -> told.add("ended")));
+        for (long turn = 7; turn <= 9; turn++) {
+            writer.doWork(turn * second);
+        }
+        assertEquals(List.of("NONE"), told);
+        log.full = false;
+        writer.doWork(10 * second);
+        assertEquals(List.of("NONE", "AMPLE", "ended"), told);
+    }
+}

@@ -1,0 +1,84 @@
+package io.muster.node.write;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.CommandId;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.apply.Envelope;
+import io.muster.node.fixture.Numbered;
+import io.muster.node.fixture.PlainPorts;
+import io.muster.node.peer.PeerAttributes;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class CommandCompatibilityTest {
+    private static final CommandId ID = new CommandId(7, 1);
+
+    private final PlainPorts node = new PlainPorts(true);
+    private final Numbered handler = new Numbered();
+    private final CommandCompatibility versions = new CommandCompatibility(node, handler);
+
+    private @Nullable MusterException refusal(int command) {
+        return versions.refusal(ID, () -> Envelope.command(ID, 0, null, Numbered.command(command)));
+    }
+
+    private void assertLacks(String member, int command) {
+        MusterException refusal = Objects.requireNonNull(refusal(command));
+        assertTrue(refusal.getMessage().contains("member '" + member + "'"), refusal::getMessage);
+        assertEquals(Outcome.DEFINITE, refusal.outcome());
+        assertEquals(ID, refusal.commandId().orElseThrow());
+    }
+
+    @Test
+    void aLeaderTakesOnlyWhatAllMembersKnow() {
+        assertNull(refusal(3), "nobody was met");
+        node.meets(2, false, 2, 1);
+        assertNull(refusal(3));
+        assertEquals(0, handler.asked(), "all run the same version: nothing is looked into");
+
+        node.meets(3, false, 1);
+        assertNull(refusal(1));
+        assertLacks("n3", 2);
+        assertNull(refusal(0), "it does not say what it is");
+        node.meets(3, true, 1);
+        assertNull(refusal(2), "a witness applies nothing");
+    }
+
+    @Test
+    void aLeaderOfAnOlderVersionTakesNothingThatItDoesNotKnowItself() {
+        node.meets(2, false, 1, 2, 3);
+        assertLacks("n1", 3);
+        assertNull(refusal(2));
+    }
+
+    @Test
+    void whoIsNoMemberAnyMoreOrDoesNotSayWhatItKnowsIsNotAsked() {
+        PeerAttributes all = node.acquaintances().introductions();
+        node.meets(3, false, 1);
+        assertEquals("n3", all.whoLacks(2, key -> "n" + key));
+        assertNull(all.whoLacks(2, key -> null));
+        node.meets(3, false);
+        assertNull(all.whoLacks(2, key -> "n" + key));
+    }
+
+    /** It knows too many to say them, perhaps also some that this leader does not know. */
+    @Test
+    void aLeaderTakesNothingUnknownFromWhoeverDoesNotSayWhatItKnows() {
+        node.meets(3, false);
+        assertNull(refusal(2));
+        assertLacks("n1", 5);
+    }
+
+    /** All but one would stop working if a member that goes back to its last version took a command away from them. */
+    @Test
+    void whatWasAppliedOnceIsNeverRefusedAgain() {
+        node.meets(3, false, 1);
+        assertLacks("n3", 2);
+        handler.applied(2);
+        assertNull(refusal(2));
+    }
+}

@@ -1,0 +1,38 @@
+package io.muster.node.write;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.CommandId;
+import io.muster.WriteOptions;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.WithCluster;
+import org.junit.jupiter.api.Test;
+
+class SessionLossTest extends WithCluster {
+    @Test
+    void aNodeWhoseSessionHasExpiredGoesOnWithAnotherOneAlsoUnderAnIdThatWasDrawnBefore() {
+        cluster = Cluster.of(directory, 3).with("muster.session.timeout", "1s").with("muster.write.timeout", "900ms");
+        cluster.startFirst(3);
+        Cluster.Member leader = cluster.leader();
+        Cluster.Member quiet = cluster.others(leader).get(0);
+        assertEquals(1, quiet.write("a"));
+        int[] count = {1};
+        // log time moves with entries only, so the others have to write for the session to end
+        Await.until("the session of the quiet node has expired", () -> {
+            leader.write("tick");
+            count[0]++;
+            return sessions(leader) == 1;
+        });
+        // with an id that was drawn before, as an interceptor does that keeps it for retries
+        CommandId drawn = quiet.node().group(Cluster.GROUP).newCommand();
+        assertEquals(
+                count[0] + 1, quiet.write("b", WriteOptions.of(Cluster.TIMEOUT).withCommandId(drawn)));
+        assertEquals(count[0] + 2, quiet.write("c"));
+        assertEquals(1, leader.read().stream().filter("b"::equals).count());
+    }
+
+    private static long sessions(Cluster.Member member) {
+        return member.node().metrics().getOrDefault("muster_sessions_active{group=\"default\"}", -1L);
+    }
+}

@@ -1,0 +1,234 @@
+package io.muster.node.write;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.CommandId;
+import io.muster.CommandTimeoutException;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.NotLeaderException;
+import io.muster.NotReadyException;
+import io.muster.Outcome;
+import io.muster.OverloadedException;
+import io.muster.StorageException;
+import io.muster.StorageException.Reason;
+import io.muster.apply.Envelope;
+import io.muster.node.call.CallFuture;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.NodeSessions;
+import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.WriteCall;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.fixture.Numbered;
+import io.muster.node.fixture.PlainPorts;
+import io.muster.node.membership.MembershipCoordinator;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.wire.Call;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+
+class WriteRouterTest {
+    private static final long LEADER = 2;
+    private static final long DEADLINE = 10_000_000_000L;
+
+    private PlainPorts node = new PlainPorts(true);
+
+    private WriteRouter forwarder(long seed) {
+        SessionOpener sessions = new SessionOpener(
+                0, new NodeSessions(new SplittableRandom(1)), Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
+        ProposalBatcher proposals = new ProposalBatcher(InstantSource.system(), input -> {});
+        MembershipCoordinator steward = new MembershipCoordinator(
+                0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
+        WriteRouter calls = new WriteRouter(
+                0, node, proposals, sessions, steward, new CommandCompatibility(node, new Numbered()), seed);
+        calls.leaderIs(LEADER, false, 0);
+        return calls;
+    }
+
+    private WriteCall call(int number) {
+        return call(number, true);
+    }
+
+    private WriteCall call(int number, boolean forward) {
+        CommandId id = new CommandId(77, number);
+        byte[] envelope = Envelope.command(id, 0, null, Numbered.command(number));
+        return new WriteCall(
+                0,
+                new WriteCall.Options(EntryKind.COMMAND, envelope, id, null, false, DEADLINE, forward, null),
+                new CallFuture<>(NodeEnvironment.REAL),
+                new CallLimiter(node.config().limits(), NodeEnvironment.REAL));
+    }
+
+    private long sentToken() {
+        return ((Call.Propose) node.sent().getLast()).token();
+    }
+
+    @Test
+    void aLateReplyToACallOfAnEarlierLifeAnswersNoCallOfThisOne() {
+        WriteRouter before = forwarder(1_000);
+        before.arrive(call(1), 0);
+        long earlier = sentToken();
+
+        WriteRouter restarted = forwarder(5_000_000);
+        WriteCall call = call(2);
+        restarted.arrive(call, 0);
+        restarted.reply(new Call.Reply(0, earlier, Call.Reply.APPLIED, 9, Payload.EMPTY), 1);
+        assertFalse(call.settled(), "that answer was for another call");
+        restarted.reply(new Call.Reply(0, sentToken(), Call.Reply.APPLIED, 10, Payload.EMPTY), 2);
+        assertTrue(call.settled());
+        assertEquals(10, call.future.join().index());
+    }
+
+    /** A future that nobody waits for shows its outcome a moment after it is settled, by another thread. */
+    private static Throwable failureOf(WriteCall call) {
+        assertTrue(call.settled());
+        return assertInstanceOf(
+                MusterException.class,
+                assertThrows(CompletionException.class, call.future::join).getCause());
+    }
+
+    private static Call.Reply full(long token) {
+        return refusal(token, new OverloadedException("proposals of the leader", Duration.ofMillis(100), null));
+    }
+
+    private static Call.Reply refusal(long token, MusterException why) {
+        byte[] text = RefusalMapper.text(why).getBytes(StandardCharsets.UTF_8);
+        return new Call.Reply(0, token, Call.Reply.REFUSED, 0, Payload.wrap(text));
+    }
+
+    @Test
+    void whetherACallWaitsForAFullLeaderIsAMatterOfConfiguration() {
+        WriteRouter patient = forwarder(1);
+        WriteCall waits = call(1);
+        patient.arrive(waits, 0);
+        patient.reply(full(sentToken()), 1);
+        assertFalse(waits.settled());
+
+        node = new PlainPorts(true, "muster.limits.when-full", "refuse");
+        WriteRouter hasty = forwarder(1);
+        WriteCall refused = call(2);
+        hasty.arrive(refused, 0);
+        hasty.reply(full(sentToken()), 1);
+        CompletionException told = assertThrows(CompletionException.class, refused.future::join);
+        OverloadedException why = assertInstanceOf(OverloadedException.class, told.getCause());
+        assertEquals(Outcome.DEFINITE, why.outcome());
+
+        WriteCall mayCount = call(3);
+        hasty.arrive(mayCount, 2);
+        hasty.lost(mayCount, 3);
+        hasty.turn(4);
+        hasty.reply(full(sentToken()), 5);
+        assertFalse(mayCount.settled(), "its first attempt may be in a log, so nothing definite can be said");
+    }
+
+    /** It was never tried itself, and was told that there is no quorum while the disks were full. */
+    @Test
+    void whoeverWaitsBehindARefusedCallIsToldWhatKeepsThatOne() {
+        WriteRouter calls = forwarder(1);
+        WriteCall first = call(1);
+        WriteCall behind = call(2);
+        calls.arrive(first, 0);
+        calls.reply(full(sentToken()), 1);
+        calls.arrive(behind, 2);
+        calls.tick(DEADLINE);
+        CompletionException told = assertThrows(CompletionException.class, behind.future::join);
+        OverloadedException why = assertInstanceOf(OverloadedException.class, told.getCause());
+        assertEquals(behind.id, why.commandId().orElseThrow());
+        assertFalse(why.getMessage().contains(first.id.toString()), why::getMessage);
+    }
+
+    /** It was proposed here, and may be applied under the next leader: whoever hears "not the leader" writes again. */
+    @Test
+    void nothingDefiniteIsSaidOfACallThatMayBeInTheLog() {
+        WriteRouter calls = forwarder(1);
+        calls.leaderIs(1, true, 0);
+        WriteCall here = call(1, false);
+        calls.arrive(here, 0);
+        calls.lost(here, 1);
+        calls.leaderIs(LEADER, false, 2);
+        calls.turn(2);
+        CompletionException told = assertThrows(CompletionException.class, here.future::join);
+        assertInstanceOf(CommandTimeoutException.class, told.getCause());
+
+        WriteCall never = call(2, false);
+        calls.arrive(never, 3);
+        told = assertThrows(CompletionException.class, never.future::join);
+        assertInstanceOf(NotLeaderException.class, told.getCause());
+
+        WriteCall sent = call(3);
+        calls.arrive(sent, 4);
+        calls.lost(sent, 5);
+        calls.turn(5);
+        MusterException tooLarge = RefusalMapper.tooLarge(9, 8, null);
+        calls.reply(refusal(sentToken(), tooLarge), 6);
+        told = assertThrows(CompletionException.class, sent.future::join);
+        assertInstanceOf(CommandTimeoutException.class, told.getCause());
+    }
+
+    /** Of three full disks each makes its node give away the leadership; the caller must hear of the disks. */
+    @Test
+    void aChangeOfLeadersDoesNotHideWhatADiskHasSaid() {
+        WriteRouter calls = forwarder(1);
+        WriteCall call = call(1);
+        calls.arrive(call, 0);
+        calls.reply(refusal(sentToken(), new StorageException(Reason.DISK_FULL, Outcome.DEFINITE, "full", null)), 1);
+        calls.tick(DEADLINE / 2);
+        calls.reply(refusal(sentToken(), new NoQuorumException("handed over", Duration.ofSeconds(1), null)), 2);
+        calls.tick(DEADLINE);
+        CompletionException told = assertThrows(CompletionException.class, call.future::join);
+        assertEquals(
+                Reason.DISK_FULL,
+                assertInstanceOf(StorageException.class, told.getCause()).reason());
+    }
+
+    @Test
+    void onlyThoseHearOfADiskWhoWaitedWhenItRefused() {
+        WriteRouter calls = forwarder(1);
+        WriteCall first = call(1);
+        WriteCall behind = call(2);
+        WriteCall later = call(3);
+        calls.arrive(first, 0);
+        calls.leaderIs(0, false, 1);
+        calls.arrive(behind, 2);
+        calls.reply(refusal(sentToken(), new StorageException(Reason.DISK_FULL, Outcome.DEFINITE, "full", null)), 3);
+        calls.tick(DEADLINE / 2);
+        calls.arrive(later, DEADLINE / 2);
+        calls.tick(DEADLINE);
+        assertInstanceOf(StorageException.class, failureOf(first));
+        StorageException told = assertInstanceOf(StorageException.class, failureOf(behind));
+        assertEquals(behind.id, told.commandId().orElseThrow());
+        assertInstanceOf(NoQuorumException.class, failureOf(later));
+    }
+
+    /** A release may take long, and what is new in it is refused until its end. */
+    @Test
+    void aCommandThatAMemberDoesNotKnowHoldsUpNoOther() {
+        node.meets(3, false, 1);
+        WriteRouter calls = forwarder(1);
+        calls.leaderIs(1, true, 0);
+        WriteCall fresh = call(2);
+        WriteCall known = call(1);
+        calls.arrive(fresh, 0);
+        calls.arrive(known, 0);
+        CompletionException told = assertThrows(CompletionException.class, fresh.future::join);
+        NotReadyException why = assertInstanceOf(NotReadyException.class, told.getCause());
+        assertEquals(Outcome.DEFINITE, why.outcome());
+        assertTrue(known.underway);
+
+        WriteRouter elsewhere = forwarder(1);
+        WriteCall sent = call(2);
+        elsewhere.arrive(sent, 0);
+        elsewhere.reply(refusal(sentToken(), why), 1);
+        assertTrue(sent.settled(), "another leader has said so");
+    }
+}
