@@ -4,126 +4,126 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Changes who the members of the cluster are, who leads, and which groups there are. May be asked on any member;
- * whoever leads carries it out.
+ * Changes the membership, the leaders and the groups of the cluster. Any member accepts these calls; the leader
+ * executes them.
  *
- * <p>Each call waits until what it asks for is so, and does nothing if it is so already. So a call whose outcome is
- * {@link Outcome#UNKNOWN}, because its deadline came while the change was under way, is simply made again. One change
- * is made at a time; a call that finds another one under way waits for its end. Safe for many threads.
+ * <p>Each call blocks until the requested state is reached, and does nothing if it already is. A call that times out
+ * during the change has the outcome {@link Outcome#UNKNOWN} and can simply be repeated. Changes run one at a time: a
+ * call waits for a change in progress to finish. This interface is thread-safe.
  */
 public interface Administration {
     /**
-     * Changes the members of all groups of this node, in one step for each group.
+     * Changes the membership of all groups of this node, in one step per group.
      *
-     * @param changes what shall become of which node; no node twice
-     * @param timeout deadline
-     * @throws MembershipException if the change cannot be made, or has not ended at the deadline
-     * @throws MusterException if no leader can be asked
+     * @param changes the changes, at most one per node
+     * @param timeout the maximum time to wait
+     * @throws MembershipException if the change is rejected or does not finish in time
+     * @throws MusterException if no leader is reachable
      */
     void change(List<MemberChange> changes, Duration timeout);
 
     /**
-     * Takes a node in as a learner. It votes by itself as soon as it holds the log, which this call does not wait for.
-     * Whoever is a member already stays what it is: {@link #promote} gives a learner its vote.
+     * Adds a node as a learner. It is promoted to voter once it has caught up; this method does not wait for that. An
+     * existing member keeps its role; use {@link #promote} to make a learner a voter.
      *
-     * @param id id of the node; it may be started before or after
-     * @param address {@code host:port} that others dial
-     * @param timeout deadline
-     * @throws MembershipException as {@link #change}
+     * @param id the node id; the node may be started before or after this call
+     * @param address the advertised {@code host:port} of the node
+     * @param timeout the maximum time to wait
+     * @throws MembershipException as for {@link #change}
      */
     default void add(String id, String address, Duration timeout) {
         change(List.of(MemberChange.add(id, address)), timeout);
     }
 
     /**
-     * Gives a learner a vote, as soon as it holds the log.
+     * Promotes a learner to voter once it has caught up.
      *
      * @param id id of the node
-     * @param timeout deadline, its catching up included
-     * @throws MembershipException as {@link #change}
+     * @param timeout the maximum time to wait, including the time to catch up
+     * @throws MembershipException as for {@link #change}
      */
     default void promote(String id, Duration timeout) {
         change(List.of(MemberChange.promote(id)), timeout);
     }
 
     /**
-     * Takes its vote from a member, which goes on to receive the log.
+     * Demotes a voter to learner. The member still receives the log.
      *
      * @param id id of the node
-     * @param timeout deadline
-     * @throws MembershipException as {@link #change}
+     * @param timeout the maximum time to wait
+     * @throws MembershipException as for {@link #change}
      */
     default void demote(String id, Duration timeout) {
         change(List.of(MemberChange.demote(id)), timeout);
     }
 
     /**
-     * Lets go of a member, which may be the leader or this node.
+     * Removes a member, which may be the leader or this node.
      *
      * @param id id of the node
-     * @param timeout deadline
-     * @throws MembershipException as {@link #change}
+     * @param timeout the maximum time to wait
+     * @throws MembershipException as for {@link #change}
      */
     default void remove(String id, Duration timeout) {
         change(List.of(MemberChange.remove(id)), timeout);
     }
 
     /**
-     * Puts a node in the place of another one: the new one gets the log first, then it gets its vote in the same step
-     * in which the old one goes. So the number of voters never changes, unless the new one has joined by itself to vote
-     * ({@code muster.role=voter}): then it may have its vote before.
+     * Replaces a member with a new node. The new node first catches up, and then becomes a voter in the same step that
+     * removes the old member. The number of voters therefore stays constant, unless the new node has joined on its own
+     * with {@code muster.role=voter}, in which case it may be promoted earlier.
      *
-     * @param old id of the member that goes
-     * @param id id of the node that comes; it must run
-     * @param address {@code host:port} that others dial
-     * @param timeout deadline, its catching up included
-     * @throws MembershipException as {@link #change}
+     * @param old the id of the member to remove
+     * @param id the id of the new node, which must be running
+     * @param address the advertised {@code host:port} of the node
+     * @param timeout the maximum time to wait, including the time to catch up
+     * @throws MembershipException as for {@link #change}
      */
     void replace(String old, String id, String address, Duration timeout);
 
     /**
-     * Hands the leadership of a group to a voter. Writes wait meanwhile, usually for a few milliseconds.
+     * Transfers the leadership of a group to a voter. Writes wait during the transfer, usually for a few milliseconds.
      *
      * @param group name of the group
      * @param id id of the next leader
-     * @param timeout deadline
-     * @throws MembershipException if that node cannot lead, or does not lead at the deadline
+     * @param timeout the maximum time to wait
+     * @throws MembershipException if the target cannot lead or does not become leader in time
      * @throws IllegalArgumentException if this node has no such group
      */
     void transfer(String group, String id, Duration timeout);
 
     /**
-     * Lets the present leader of a group hand over to the voter that is best prepared.
+     * Transfers the leadership of a group to the most suitable other voter.
      *
      * @param group name of the group
-     * @param timeout deadline
-     * @throws MembershipException if nobody else can lead, or the same node leads at the deadline
+     * @param timeout the maximum time to wait
+     * @throws MembershipException if no other node can lead, or the leader does not change in time
      * @throws IllegalArgumentException if this node has no such group
      */
     void stepDown(String group, Duration timeout);
 
     /**
-     * Creates a group on all members, also on those that are down now or join later. Does nothing if there is one of
-     * the same name and kind. A name that was deleted before gives a new group, without anything of the old one.
+     * Creates a group on all members, including those that are down or join later. Does nothing if a group with the
+     * same name and kind exists. Reusing the name of a deleted group creates a new, empty group.
      *
-     * @param name {@code [a-z][a-z0-9-]{0,62}}, not one that the application brings along
-     * @param kind what {@link MusterNode.Builder#kind} has named
-     * @param timeout deadline
-     * @return the group on this node; its first leader is elected meanwhile, and calls wait for that
-     * @throws GroupException if it cannot be created, or does not run here at the deadline
-     * @throws IllegalArgumentException if the name is none, or this node knows no such kind
-     * @throws MusterException if no leader can be asked
+     * @param name the group name, matching {@code [a-z][a-z0-9-]{0,62}}; not the name of a static group
+     * @param kind a kind registered with {@link MusterNode.Builder#kind}
+     * @param timeout the maximum time to wait
+     * @return the group on this node; calls to it wait until its first leader is elected
+     * @throws GroupException if the group cannot be created or does not start on this node in time
+     * @throws IllegalArgumentException if the name is invalid or this node does not know the kind
+     * @throws MusterException if no leader is reachable
      */
     Group createGroup(String name, String kind, Duration timeout);
 
     /**
-     * Deletes a group that was created by {@link #createGroup}, with all its data, on all members. When this returns no
-     * member can answer a write or a linearizable read of it any more. Does nothing if there is none.
+     * Deletes a group created by {@link #createGroup}, with all its data, on all members. After this method returns, no
+     * member can serve a write or a linearizable read for the group. Does nothing if the group does not exist.
      *
-     * @param name its name
-     * @param timeout deadline
-     * @throws GroupException if it cannot be deleted, or is not yet by a majority of its members at the deadline
-     * @throws MusterException if no leader can be asked
+     * @param name the group name
+     * @param timeout the maximum time to wait
+     * @throws GroupException if the group cannot be deleted, or a majority of its members does not delete it in time
+     * @throws MusterException if no leader is reachable
      */
     void deleteGroup(String name, Duration timeout);
 }

@@ -3,23 +3,23 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command was applied and ended with an exception that cannot be rebuilt at the caller under its own type.
- * Definite: this failure is the result, the same on every replica. A retry with the same id returns it again; a new
- * call needs a new id.
+ * Thrown when a command was applied and threw an exception that cannot be rebuilt with its own type at the caller. The
+ * outcome is definite: the failure is the command's result and is the same on every replica. A retry with the same
+ * command id returns it again; a new call needs a new id.
  */
 public class ApplicationFailedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0112";
 
     private final String className;
 
     /**
-     * Names what user code threw.
+     * Creates an exception that describes what the application threw.
      *
      * @param className class of the exception
-     * @param message its message, null if it had none
+     * @param message the message of that exception, or null if it had none
      */
     public ApplicationFailedException(String className, @Nullable String message) {
         super(
@@ -31,11 +31,7 @@ public class ApplicationFailedException extends MusterException {
         this.className = className;
     }
 
-    /**
-     * Class of the exception that user code threw.
-     *
-     * @return its binary name
-     */
+    /** {@return the binary class name of the exception that the application threw} */
     public String className() {
         return className;
     }

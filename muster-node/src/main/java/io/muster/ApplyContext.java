@@ -5,58 +5,43 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * What a command may know about its own application. Everything here is a function of the log, so it is the same on
- * every replica and at every replay; nothing here may tell a replay from a first run. A context is valid only during
- * the call that it was given to.
+ * Deterministic information about the command being applied. Every value is derived from the log, so it is the same on
+ * every replica and in every replay; nothing here distinguishes a replay from the first application. A context is valid
+ * only during the call that receives it.
  */
 public interface ApplyContext {
-    /**
-     * Position of the entry in the log of the group.
-     *
-     * @return index, from 1
-     */
+    /** {@return the index of the entry in the group's log, starting at 1} */
     long index();
 
-    /**
-     * Term of the leader that proposed the entry.
-     *
-     * @return term, from 1
-     */
+    /** {@return the term of the leader that proposed the entry, starting at 1} */
     long term();
 
-    /**
-     * Name of the group.
-     *
-     * @return such as {@code default}
-     */
+    /** {@return the group name, such as {@code default}} */
     String group();
 
     /**
-     * Log time: stamped by the leader into the entry, never goes back within a group, whatever the clocks do.
+     * Returns the log time, which the leader stamps into the entry. It never decreases within a group, even if clocks
+     * do.
      *
      * @return the time to use instead of the system clock
      */
     Instant time();
 
-    /**
-     * Id of the logical call.
-     *
-     * @return the id that the caller can see in exceptions and results
-     */
+    /** {@return the id of the logical call, as the caller sees it in exceptions and results} */
     CommandId commandId();
 
     /**
-     * Randomness that every replica draws alike: seeded from group and index, fresh for each command. Repeated calls in
-     * one command return the same generator.
+     * Returns a random generator that yields the same values on every replica. It is seeded from the group and the
+     * index for each command. Repeated calls within one command return the same generator.
      *
      * @return the generator of this command
      */
     RandomGenerator random();
 
     /**
-     * Draws an id that every replica draws alike: version 7, from log time, index and a counter.
+     * Generates a version 7 UUID from the log time, the index and a counter. Every replica generates the same value.
      *
-     * @return a new id at each call
+     * @return a new UUID on each call
      */
     UUID nextUuid();
 }

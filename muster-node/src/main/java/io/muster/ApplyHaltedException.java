@@ -3,24 +3,24 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applier of this node stopped at an entry that it must not skip: an {@link Error} in user code, or a broken
- * invariant. Definite for this call, which this node does not answer; a retry with the same id succeeds on another
- * node.
+ * Thrown when this node has stopped applying at an entry that it must not skip, because of an {@link Error} in
+ * application code or a violated invariant. The outcome is definite for this call, which this node does not serve. A
+ * retry with the same command id succeeds on another node.
  */
 public class ApplyHaltedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0402";
 
     private final long index;
 
     /**
-     * Says where the applier stopped.
+     * Creates an exception for the entry at which the applier stopped.
      *
-     * @param index entry at which it stopped
-     * @param text what happened there
-     * @param commandId id of the call, null for reads
+     * @param index the index of that entry
+     * @param text a description of the failure
+     * @param commandId the id of the call, or null for reads
      */
     public ApplyHaltedException(long index, String text, @Nullable CommandId commandId) {
         super(CODE, Outcome.DEFINITE, true, "this node stopped applying at index " + index + ": " + text, commandId);

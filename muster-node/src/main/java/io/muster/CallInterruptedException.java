@@ -3,20 +3,21 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting thread was interrupted; its interrupt flag is set again. Unknown: the command goes its way without the
- * caller. A retry with the same {@link #commandId()} or key is safe and returns the result of the one application.
+ * Thrown when the calling thread is interrupted while waiting; its interrupt flag is set again. The outcome of a write
+ * is unknown, because the command is not cancelled. A retry with the same {@link #commandId()} or idempotency key is
+ * safe and returns the result of the single application.
  */
 public class CallInterruptedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0106";
 
     /**
-     * Says what was interrupted.
+     * Creates an exception for an interrupted wait.
      *
-     * @param text what the thread waited for
-     * @param commandId id of the call, null for reads
+     * @param text what the thread was waiting for
+     * @param commandId the id of the call, or null for reads
      */
     public CallInterruptedException(String text, @Nullable CommandId commandId) {
         super(

@@ -3,60 +3,51 @@ package io.muster;
 import java.util.List;
 
 /**
- * Something that happened in a group, as seen by this node. Delivered in order and off the loop; a listener that is
- * slow delays other listeners, never the node.
+ * An event in a group, as observed by this node. Events are delivered in order, outside the event loop. A slow listener
+ * delays other listeners but never the node.
  */
 public sealed interface ClusterEvent {
-    /**
-     * Group that the event belongs to.
-     *
-     * @return name of the group
-     */
+    /** {@return the name of the group that the event belongs to} */
     String group();
 
-    /**
-     * Term in which it happened: the fencing token of leadership.
-     *
-     * @return term as known here
-     */
+    /** {@return the term of the event as known to this node, which is also the leader's fencing token} */
     long term();
 
     /**
-     * Node that the event is about: the leader that was elected, the member that is suspected, else this node.
-     *
-     * @return id of the node
+     * {@return the id of the node that the event is about, such as the elected leader or the suspected member;
+     * otherwise the id of this node}
      */
     String node();
 
     /**
-     * A leader of the term became known here.
+     * This node has learned the leader of a term.
      *
      * @param group name of the group
-     * @param term its term
+     * @param term the leader's term
      * @param node id of the leader
      */
     record LeaderElected(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node leads and has committed an entry of its term.
+     * This node is the leader and has committed an entry of its term.
      *
      * @param group name of the group
-     * @param term its term
+     * @param term the leader's term
      * @param node id of this node
      */
     record LeadershipAcquired(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node led and does so no more.
+     * This node is no longer the leader.
      *
      * @param group name of the group
-     * @param term the term that it led
+     * @param term the term in which it was the leader
      * @param node id of this node
      */
     record LeadershipLost(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * A leader has handed over in order. Told by the node that led before.
+     * Leadership was transferred. The previous leader emits this event.
      *
      * @param group name of the group
      * @param term term of the new leader
@@ -65,14 +56,14 @@ public sealed interface ClusterEvent {
     record LeadershipTransferred(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * Other nodes than before are members, or vote: a committed configuration says so. Comes after the events about
-     * single members.
+     * A committed configuration has changed the set of members or voters. Follows the events for the individual
+     * members.
      *
      * @param group name of the group
      * @param term current term
      * @param node id of this node
-     * @param voters ids of those who vote
-     * @param learners ids of those who only receive the log
+     * @param voters the ids of the voters
+     * @param learners the ids of the learners
      */
     record ConfigurationChanged(String group, long term, String node, List<String> voters, List<String> learners)
             implements ClusterEvent {
@@ -84,17 +75,17 @@ public sealed interface ClusterEvent {
     }
 
     /**
-     * A node has become a member, or votes, or votes no more.
+     * A node was added, promoted or demoted.
      *
      * @param group name of the group
      * @param term current term
      * @param node id of the member
-     * @param role what it is now
+     * @param role the new role
      */
     record MemberRoleChanged(String group, long term, String node, Member.Role role) implements ClusterEvent {}
 
     /**
-     * A node is a member no more.
+     * A member was removed.
      *
      * @param group name of the group
      * @param term current term
@@ -103,7 +94,7 @@ public sealed interface ClusterEvent {
     record MemberLeft(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node no longer knows a leader with a quorum.
+     * This node no longer knows a leader that has a quorum.
      *
      * @param group name of the group
      * @param term current term
@@ -112,7 +103,7 @@ public sealed interface ClusterEvent {
     record QuorumLost(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node knows a leader with a quorum again.
+     * This node again knows a leader that has a quorum.
      *
      * @param group name of the group
      * @param term current term
@@ -121,8 +112,8 @@ public sealed interface ClusterEvent {
     record QuorumRegained(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node had to find its cluster first, or to have its data mended, and takes part from now on: it has a role in
-     * the group, and metrics. Not told by a node that takes part as soon as it has started.
+     * This node has finished cluster formation or data repair and now participates: it has a role in the group and
+     * reports metrics. A node that participates immediately after startup does not emit this event.
      *
      * @param group name of the group
      * @param term current term
@@ -131,7 +122,7 @@ public sealed interface ClusterEvent {
     record NodeBegun(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node became ready by the configured standard.
+     * This node has become ready according to {@code muster.health.readiness}.
      *
      * @param group name of the group
      * @param term current term
@@ -140,18 +131,18 @@ public sealed interface ClusterEvent {
     record NodeReady(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * This node is ready no more.
+     * This node is no longer ready.
      *
      * @param group name of the group
      * @param term current term
      * @param node id of this node
-     * @param reason a sentence that starts with a code
+     * @param reason a message that starts with an error code
      */
     record NodeNotReady(String group, long term, String node, String reason) implements ClusterEvent {}
 
     /**
-     * A member gave no sign of life for an election timeout, or its connection was reset. Told for each group that the
-     * application brings along, and not for those that are created at run time.
+     * A member has been silent for an election timeout, or its connection was reset. Emitted for each static group, but
+     * not for groups created at run time.
      *
      * @param group name of the group
      * @param term current term
@@ -160,7 +151,8 @@ public sealed interface ClusterEvent {
     record MemberSuspected(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * A member is in contact, for the first time or again. Told for the same groups as {@link MemberSuspected}.
+     * A member has become reachable, for the first time or again. Emitted for the same groups as
+     * {@link MemberSuspected}.
      *
      * @param group name of the group
      * @param term current term
@@ -169,40 +161,40 @@ public sealed interface ClusterEvent {
     record MemberJoined(String group, long term, String node) implements ClusterEvent {}
 
     /**
-     * The disk of this node failed; it takes no further part with this log.
+     * This node's disk has failed, and the node no longer participates with this log.
      *
      * @param group name of the group
      * @param term current term
      * @param node id of this node
-     * @param reason a sentence that starts with a code
+     * @param reason a message that starts with an error code
      */
     record StorageFailed(String group, long term, String node, String reason) implements ClusterEvent {}
 
     /**
-     * The applier of this node stopped at an entry that it must not skip.
+     * This node has stopped applying at an entry that it must not skip.
      *
      * @param group name of the group
      * @param term current term
      * @param node id of this node
-     * @param reason a sentence that starts with a code
+     * @param reason a message that starts with an error code
      */
     record ApplyHalted(String group, long term, String node, String reason) implements ClusterEvent {}
 
     /**
-     * A group that was created while the cluster runs has begun on this node, also after a restart.
+     * A group created at run time has started on this node. Also emitted after a restart.
      *
      * @param group name of the group
-     * @param term its term as known here
+     * @param term the group's term as known to this node
      * @param node id of this node
-     * @param kind what it was created as
+     * @param kind the kind that the group was created with
      */
     record GroupBegun(String group, long term, String node, String kind) implements ClusterEvent {}
 
     /**
-     * A group was deleted, and has ended on this node.
+     * A group was deleted and has stopped on this node.
      *
      * @param group name of the group
-     * @param term the last term known here
+     * @param term the last term known to this node
      * @param node id of this node
      */
     record GroupDeleted(String group, long term, String node) implements ClusterEvent {}

@@ -4,37 +4,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node knows about one group at one moment. Everything is a local view, taken without asking anybody.
+ * The status of one group on one node at one moment. All values are local; no other node is contacted.
  *
  * @param nodeId id of this node
  * @param clusterName name of the cluster
  * @param group name of the group
- * @param phase where this node is in its life
+ * @param phase the life-cycle phase of this node
  * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE}, {@code LEARNER} or {@code WITNESS}
  * @param term current term, 0 before the first election
- * @param leaderId node that leads this term, null if not known
- * @param members configuration in force, in order of id
+ * @param leaderId the leader of the current term, or null if unknown
+ * @param members the current configuration, ordered by id
  * @param commitIndex highest index known to be committed
- * @param appliedIndex highest index applied to the state; on a witness, which has none, the last committed one here
- * @param durableIndex highest index that is on the disk of this node
+ * @param appliedIndex highest index applied to the state; on a witness, which has no state, the highest local committed
+ *     index
+ * @param durableIndex highest index that is durable on this node
  * @param lastIndex highest index in the log of this node
  * @param snapshotIndex index of the last snapshot, 0 if there is none
- * @param digest fingerprint of the applied state, equal on all replicas at equal {@code appliedIndex}. If entries were
- *     applied since it was asked for last, the whole state is read for it, and writes wait meanwhile. 0 on a witness,
- *     and in a {@linkplain MusterNode#glance(String) glance}, which does without
- * @param quorumContactMillis age of the last proof that a leader has a quorum: on the leader of its confirmed quorum
- *     contact, elsewhere of the last message of the leader; -1 if there was none
- * @param lagMillis how long the applied index has been behind the leader's commit index, 0 if it is level
- * @param loopAgeMillis age of the last turn of the loop
- * @param logAgeMillis age of the last turn of the log thread, 0 while it has nothing to do
- * @param applierAgeMillis how long the applier has got nowhere, neither with commands nor with reading or writing a
- *     state; 0 while it has nothing to do
- * @param reason why this node is not ready by {@code muster.health.readiness}, a sentence that starts with a code; null
- *     if it is ready
- * @param failure why the loop, the log or the applier has stopped for good; null while all three work
- * @param warning what an operator must know although the node works, sentences that start with a code: that
- *     its cluster was made of the data of one node alone, that a part of its log is damaged, or that its disk is nearly
- *     full; null if there is nothing
+ * @param digest fingerprint of the applied state, equal on all replicas with the same {@code appliedIndex}. If entries
+ *     were applied since the last request, computing it reads the whole state and blocks writes. 0 on a witness and in
+ *     a {@linkplain MusterNode#glance(String) glance}
+ * @param quorumContactMillis age of the latest evidence that a leader has a quorum: the last confirmed quorum contact
+ *     on the leader, the last message from the leader elsewhere; -1 if there is none
+ * @param lagMillis how long the applied index has been behind the leader's commit index; 0 if caught up
+ * @param loopAgeMillis time since the last iteration of the event loop
+ * @param logAgeMillis time since the last iteration of the log thread; 0 while it is idle
+ * @param applierAgeMillis time since the applier last made progress applying commands or reading or writing a snapshot;
+ *     0 while it is idle
+ * @param reason why this node is not ready according to {@code muster.health.readiness}, starting with an error code;
+ *     null if it is ready
+ * @param failure why the event loop, the log or the applier has stopped permanently; null while all three run
+ * @param warning conditions that need an operator's attention although the node works, each starting with an error
+ *     code: the cluster was recovered from a single node, part of the log is damaged, or the disk is nearly full; null
+ *     if there are none
  */
 public record ClusterStatus(
         String nodeId,
@@ -60,19 +61,19 @@ public record ClusterStatus(
         @Nullable String failure,
         @Nullable String warning) {
 
-    /** The life of a node, in order. */
+    /** The life-cycle phases of a node, in order. */
     public enum Phase {
-        /** Opens directory, log and port. */
+        /** The node is opening its data directory, log and port. */
         STARTING,
-        /** Replays its log up to what it knew to be committed. */
+        /** The node is replaying its log up to the last known commit index. */
         RECOVERING,
-        /** Takes part. */
+        /** The node is participating in the cluster. */
         RUNNING,
-        /** Refuses new calls, hands over, drains. */
+        /** The node rejects new calls, transfers leadership and drains calls in flight. */
         STOPPING,
-        /** Has stopped in order. */
+        /** The node has shut down gracefully. */
         STOPPED,
-        /** Has stopped taking part after a failure that it must not guess about. */
+        /** The node has stopped participating after a failure from which it cannot safely continue. */
         HALTED
     }
 
@@ -82,19 +83,19 @@ public record ClusterStatus(
     }
 
     /**
-     * Tells whether this node holds the leader role; it may not know yet that others have elected another one. For
-     * decisions use {@link MusterNode#isLeader()}.
+     * Returns whether this node is in the leader role. It may not yet know that another leader has been elected, so
+     * base decisions on {@link MusterNode#isLeader()} instead.
      *
-     * @return true in the role of leader
+     * @return true if the role is leader
      */
     public boolean inLeaderRole() {
         return role.equals("LEADER");
     }
 
     /**
-     * Tells whether this node is ready by the standard of {@code muster.health.readiness}.
+     * Returns whether this node is ready according to {@code muster.health.readiness}.
      *
-     * @return true if there is no {@link #reason()} against it
+     * @return true if {@link #reason()} is null
      */
     public boolean ready() {
         return reason == null;

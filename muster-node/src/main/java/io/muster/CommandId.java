@@ -3,8 +3,8 @@ package io.muster;
 import java.io.Serializable;
 
 /**
- * Names one logical call for ever: a client session and a number in it. Whoever repeats a call with the same id gets
- * the result of the first application, on whichever node the retry arrives; nothing is applied twice.
+ * The permanent identifier of one logical call: a client session and a sequence number. A retry with the same id,
+ * through any node, returns the result of the first application; the command is not applied twice.
  *
  * @param session id of the client session, positive
  * @param sequence number of the call in its session, from 1
@@ -14,16 +14,16 @@ public record CommandId(long session, long sequence) implements Serializable {
     public CommandId {
         if (session < 1 || sequence < 1) {
             throw new IllegalArgumentException(
-                    "command id with session=" + session + " sequence=" + sequence + ": both start at 1");
+                    "command id with session=" + session + " sequence=" + sequence + ": both must be at least 1");
         }
     }
 
     /**
-     * Reads the form that {@link #toString()} writes.
+     * Parses the format of {@link #toString()}.
      *
      * @param text {@code session-sequence} in hexadecimal
      * @return the id
-     * @throws IllegalArgumentException if the text has another form
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static CommandId parse(String text) {
         int dash = text.indexOf('-');
@@ -40,7 +40,7 @@ public record CommandId(long session, long sequence) implements Serializable {
     private static IllegalArgumentException malformed(String text) {
         String shown = text.length() > 40 ? text.substring(0, 40) + "..." : text;
         return new IllegalArgumentException(
-                "'" + shown + "' is no command id: expected session-sequence in hexadecimal, such as 5f3a-1c");
+                "'" + shown + "' is not a command id: expected session-sequence in hexadecimal, such as 5f3a-1c");
     }
 
     @Override

@@ -3,42 +3,38 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command cannot be written to the log at all. Definite: nothing was appended. A retry fails in the same way;
- * change the command.
+ * Thrown when a command cannot be written to the log. The outcome is definite: nothing was appended. A retry fails in
+ * the same way; change the command.
  */
 public class CommandRejectedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0111";
 
     private final Reason reason;
 
     /** Why a command was rejected. */
     public enum Reason {
-        /** Larger than {@code muster.limits.command-size}. */
+        /** The command is larger than {@code muster.limits.command-size}. */
         TOO_LARGE,
-        /** A value has no encoding: a cycle, a foreign type, text with a lone surrogate. */
+        /** A value cannot be encoded, for example a cycle, an unsupported type or a string with a lone surrogate. */
         NOT_ENCODABLE
     }
 
     /**
-     * Says what is wrong with the command.
+     * Creates an exception for a rejected command.
      *
-     * @param reason the kind of mistake
-     * @param text size and limit, or the path of the value
-     * @param commandId id of the call, null if it had none yet
+     * @param reason why the command was rejected
+     * @param text the size and the limit, or the path of the value
+     * @param commandId the id of the call, or null if it has none yet
      */
     public CommandRejectedException(Reason reason, String text, @Nullable CommandId commandId) {
         super(CODE, Outcome.DEFINITE, false, "command rejected, " + reason + ": " + text, commandId);
         this.reason = reason;
     }
 
-    /**
-     * Why the command was rejected.
-     *
-     * @return the kind of mistake
-     */
+    /** {@return the reason why the command was rejected} */
     public Reason reason() {
         return reason;
     }

@@ -3,38 +3,30 @@ package io.muster;
 import java.util.Arrays;
 
 /**
- * What one application of a command gave: its position in the log and its encoded result. A class and not a record,
- * since records compare arrays by identity.
+ * The log index and encoded result of an applied command. This is not a record because records compare arrays by
+ * identity.
  */
 public final class CommandResult {
     private final long index;
     private final byte[] bytes;
 
     /**
-     * Holds a result.
+     * Creates a result.
      *
-     * @param index position of the entry that was applied, or of the first application if this answers a retry
-     * @param bytes encoded result, not copied: whoever passes it gives it away
+     * @param index the index of the applied entry; for a retry, that of the first application
+     * @param bytes the encoded result; it is not copied, so the caller must not modify it afterwards
      */
     public CommandResult(long index, byte[] bytes) {
         this.index = index;
         this.bytes = bytes;
     }
 
-    /**
-     * Position in the log.
-     *
-     * @return index of the entry whose application this answers
-     */
+    /** {@return the log index of the entry that produced this result} */
     public long index() {
         return index;
     }
 
-    /**
-     * The encoded result.
-     *
-     * @return a copy of the bytes that the handler of the group returned
-     */
+    /** {@return a copy of the encoded result that the group's handler returned} */
     public byte[] bytes() {
         return bytes.clone();
     }

@@ -3,17 +3,18 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadline passed after the command may have been appended. Unknown: it may have been applied, or may still be. A
- * retry with the same {@link #commandId()} or key is safe and returns the result of the one application.
+ * Thrown when the deadline passes after the command may have been appended. The outcome is unknown: the command may
+ * have been applied, or may be applied later. A retry with the same {@link #commandId()} or idempotency key is safe and
+ * returns the result of the single application.
  */
 public class CommandTimeoutException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0105";
 
     /**
-     * Says what was awaited.
+     * Creates an exception for a write that timed out.
      *
      * @param text how long and for what the call waited
      * @param commandId id of the call

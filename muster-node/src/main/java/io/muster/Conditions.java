@@ -5,155 +5,152 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * What can be waited for in one group, as this node sees it. Each method gives a future that completes once: at once if
- * it is so already, else within about 50 ms of becoming so. Ask again to hear of the next time.
+ * Futures for conditions of one group, as observed by this node. Each future completes once: immediately if the
+ * condition holds, otherwise within about 50 ms after it becomes true. Call the method again to wait for the next
+ * occurrence.
  *
  * <pre>{@code
  * node.when().isLeader().thenAccept(token -> startWork(token));
  * String leader = node.when().leaderElected().get(5, TimeUnit.SECONDS);
  * }</pre>
  *
- * <p>Something that lasts for a shorter time than that may pass unseen. Whoever must miss nothing listens to
- * {@link ClusterEvent}s.
+ * <p>A condition that holds for a shorter time may be missed. To observe every change, listen to {@link ClusterEvent}s.
  *
- * <p>A future has no deadline of its own: {@link CompletableFuture#orTimeout} gives it one, and
- * {@link CompletableFuture#cancel} ends it; nothing of it stays behind here. When the node stops or fails, all that are
- * still open complete with a {@link NotReadyException}, or with what the node has failed with. At most 10,000 are open
- * for a group, one more completes with an {@link OverloadedException}. What depends on them runs apart from the threads
- * of the node. Safe for many threads.
+ * <p>The futures have no deadline. Use {@link CompletableFuture#orTimeout} to set one or
+ * {@link CompletableFuture#cancel} to stop waiting; both release the future's resources. When the node stops or fails,
+ * pending futures fail with a {@link NotReadyException} or with the node's failure. At most 10,000 futures can be
+ * pending per group; further ones fail with an {@link OverloadedException}. Dependent stages do not run on the node's
+ * threads. This interface is thread-safe.
  */
 public interface Conditions {
     /**
-     * A leader with a quorum is known here. As an event: {@link ClusterEvent.LeaderElected}.
+     * Waits until this node knows a leader that has a quorum. The related event is {@link ClusterEvent.LeaderElected}.
      *
-     * @return completes with the id of the leader
+     * @return a future that completes with the id of the leader
      */
     CompletableFuture<String> leaderElected();
 
     /**
-     * Another node leads than at the time of this call; the next leader if there is none now.
+     * Waits until the leader differs from the leader at the time of this call. If there is no leader, waits for the
+     * next.
      *
-     * @return completes with the id of the new leader
+     * @return a future that completes with the id of the new leader
      */
     CompletableFuture<String> leaderChanged();
 
     /**
-     * A certain node leads.
+     * Waits until the given node is the leader.
      *
      * @param id id of the node
-     * @return completes with that id
+     * @return a future that completes with that id
      */
     CompletableFuture<String> leaderIs(String id);
 
     /**
-     * This node leads, by the meaning of {@link MusterNode#isLeader()}. As an event:
+     * Waits until this node is the leader, as defined by {@link MusterNode#isLeader()}. The related event is
      * {@link ClusterEvent.LeadershipAcquired}.
      *
-     * @return completes with the fencing token of this leadership
+     * @return a future that completes with the fencing token of this leadership
      */
     CompletableFuture<Long> isLeader();
 
     /**
-     * This node does not lead, and knows who does.
+     * Waits until this node knows that another node is the leader.
      *
-     * @return completes with the id of the leader
+     * @return a future that completes with the id of the leader
      */
     CompletableFuture<String> isFollower();
 
     /**
-     * This node is ready: a member that has caught up with a leader, see {@link ClusterStatus#ready()}. As an event:
-     * {@link ClusterEvent.NodeReady}.
+     * Waits until this node is {@linkplain ClusterStatus#ready() ready}: a member that has caught up with a leader. The
+     * related event is {@link ClusterEvent.NodeReady}.
      *
-     * @return completes with the id of this node
+     * @return a future that completes with the id of this node
      */
     CompletableFuture<String> online();
 
     /**
-     * This node is not ready. As an event: {@link ClusterEvent.NodeNotReady}.
+     * Waits until this node is not ready. The related event is {@link ClusterEvent.NodeNotReady}.
      *
-     * @return completes with the reason, a sentence that starts with a code
+     * @return a future that completes with the reason, which starts with an error code
      */
     CompletableFuture<String> offline();
 
     /**
-     * Another member.
+     * {@return the conditions on the reachability of another member}
      *
-     * @param id id of the node; it need not be a member yet
-     * @return what can be waited for
+     * @param id the node id; the node need not be a member yet
      */
     Contact member(String id);
 
     /**
-     * Those members, this node among them, that this node is in contact with and that a predicate picks.
+     * {@return the conditions on the number of reachable members, including this node, that match a predicate}
      *
      * <pre>{@code
      * node.when().members(Member::voter).atLeast(3).thenRun(() -> beginImport());
      * }</pre>
      *
-     * @param wanted sees each of them as {@link ClusterStatus#members()} shows it. Asked once by the caller and then
-     *     again and again, one call at a time, apart from the threads of the node; what it throws completes the future
-     * @return what can be waited for
+     * @param wanted tests each member as {@link ClusterStatus#members()} reports it. It runs once on the calling thread
+     *     and then repeatedly, one call at a time, outside the node's threads. If it throws, the future fails with that
+     *     exception
      */
     Count members(Predicate<? super Member> wanted);
 
-    /**
-     * The end of what this node knows to be committed.
-     *
-     * @return what can be waited for
-     */
+    /** {@return the conditions on the commit index known to this node} */
     Position committed();
 
     /**
-     * The end of what this node has applied. For single reads use {@link Group#whenApplied}, which is faster, or a
-     * {@link io.muster.read.ClientSession}, which knows the positions by itself.
+     * Returns the conditions on this node's applied index. For a single read, prefer {@link Group#whenApplied}, which
+     * is faster, or a {@link io.muster.read.ClientSession}, which tracks indexes automatically.
      *
-     * @return what can be waited for
+     * @return the conditions
      */
     Position applied();
 
-    /** Whether a member can be reached from here. */
+    /** Conditions on whether a member is reachable from this node. */
     interface Contact {
         /**
-         * It is a member, and this node is in contact with it. As an event: {@link ClusterEvent.MemberJoined}.
+         * Waits until the node is a member and reachable. The related event is {@link ClusterEvent.MemberJoined}.
          *
-         * @return completes with the id of the member
+         * @return a future that completes with the id of the member
          */
         CompletableFuture<String> online();
 
         /**
-         * It is silent, or no member. As an event: {@link ClusterEvent.MemberSuspected}.
+         * Waits until the node is unreachable or not a member. The related event is
+         * {@link ClusterEvent.MemberSuspected}.
          *
-         * @return completes with the id of the member
+         * @return a future that completes with the id of the member
          */
         CompletableFuture<String> offline();
     }
 
-    /** How many members there are of some kind. */
+    /** Conditions on the number of matching members. */
     interface Count {
         /**
-         * There are enough.
+         * Waits until at least {@code count} members match.
          *
-         * @param count how many at least
-         * @return completes with all that there are, in order of id
+         * @param count the minimum number
+         * @return a future that completes with all matching members, ordered by id
          */
         CompletableFuture<List<Member>> atLeast(int count);
 
         /**
-         * There are too few: the opposite of {@link #atLeast}.
+         * Waits until fewer than {@code count} members match; the opposite of {@link #atLeast}.
          *
-         * @param count how many there would have to be, at least 1
-         * @return completes with those that are left, in order of id
+         * @param count the threshold, at least 1
+         * @return a future that completes with the remaining matching members, ordered by id
          */
         CompletableFuture<List<Member>> fewerThan(int count);
     }
 
-    /** A position in the log that only ever grows. */
+    /** Conditions on a log index that never decreases. */
     interface Position {
         /**
-         * It has reached an index.
+         * Waits until the index reaches the given value.
          *
-         * @param index such as {@link CommandResult#index()}
-         * @return completes with the position, at least {@code index}
+         * @param index the index to wait for, such as {@link CommandResult#index()}
+         * @return a future that completes with the current index, which is at least {@code index}
          */
         CompletableFuture<Long> reaches(long index);
     }

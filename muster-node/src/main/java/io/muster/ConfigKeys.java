@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The catalogue of configuration: every key with its type, its default per preset and its meaning. The table in the
- * book is rendered from here, and a key that is not here is not read by anybody.
+ * The catalog of configuration keys, with the type, defaults and description of each. The table in the documentation is
+ * generated from it. Muster reads no other keys.
  */
 public final class ConfigKeys {
     /** Value of {@code muster.data.dir} that keeps everything in memory. */
     public static final String MEMORY = "memory:";
 
-    /** Keys of single methods of beans: {@code muster.bean.<bean>.<method>.consistency} or {@code .timeout}. */
+    /**
+     * Prefix of the keys for individual bean methods, such as {@code muster.bean.<bean>.<method>.consistency} and
+     * {@code .timeout}.
+     */
     public static final String BEAN_PREFIX = "muster.bean.";
 
-    /** How the text of a value is read. */
+    /** The syntax of a value. */
     public enum Type {
         /** Any text. */
         TEXT,
@@ -24,7 +27,7 @@ public final class ConfigKeys {
         PEERS,
         /** A directory. */
         PATH,
-        /** A whole number. */
+        /** An integer. */
         INTEGER,
         /** A decimal number. */
         FACTOR,
@@ -32,14 +35,14 @@ public final class ConfigKeys {
         DURATION,
         /** {@code 512}, {@code 64KiB}, {@code 8MiB}, {@code 1GiB}. */
         SIZE,
-        /** {@code 5%}: a part of a whole, in whole percent. */
+        /** A whole percentage, such as {@code 5%}. */
         PERCENT,
-        /** One of a few words. */
+        /** One of a fixed set of words. */
         CHOICE
     }
 
     /**
-     * What a key is if nobody sets it.
+     * The default value of a key under each preset.
      *
      * @param development value under {@link Preset#DEVELOPMENT}
      * @param testing value under {@link Preset#TESTING}
@@ -60,9 +63,9 @@ public final class ConfigKeys {
         }
 
         /**
-         * The text under a preset.
+         * Returns the default under a preset.
          *
-         * @param preset which one
+         * @param preset the preset
          * @return a value, or its description if it is computed
          */
         public String under(Preset preset) {
@@ -74,9 +77,9 @@ public final class ConfigKeys {
         }
 
         /**
-         * As the book shows it.
+         * Returns the default as the documentation shows it.
          *
-         * @return one text, or three if the presets differ
+         * @return one value, or three if the presets differ
          */
         public String shown() {
             return development.equals(testing) && testing.equals(production)
@@ -86,15 +89,15 @@ public final class ConfigKeys {
     }
 
     /**
-     * One key.
+     * A configuration key.
      *
      * @param name full name
-     * @param type how its text is read
-     * @param low smallest number, or bytes, or milliseconds; not used by other types
-     * @param high largest one
-     * @param choices words of {@link Type#CHOICE}, else empty
-     * @param unset what holds if nobody sets it
-     * @param meaning one or two sentences
+     * @param type the syntax of the value
+     * @param low the minimum, as a number, bytes or milliseconds; unused for other types
+     * @param high the maximum, in the same unit
+     * @param choices the allowed words for {@link Type#CHOICE}, otherwise empty
+     * @param unset the default
+     * @param meaning the description, in one or two sentences
      */
     public record Key(
             String name, Type type, long low, long high, List<String> choices, Default unset, String meaning) {
@@ -108,7 +111,7 @@ public final class ConfigKeys {
     public static final Key PRESET = choice(
             "muster.preset",
             Default.of("production"),
-            "Where values come from that are not set; values only, never behaviour.",
+            "Selects the defaults of unset keys. A preset changes only values, never behaviour.",
             "development",
             "testing",
             "production");
@@ -118,7 +121,7 @@ public final class ConfigKeys {
             "muster.node.id",
             Type.TEXT,
             Default.computed("host name; required with peers or discovery"),
-            "Stable identity of this node, never an address: letters, digits, `.`, `_`, `-`.");
+            "Stable identity of this node, not an address: letters, digits, `.`, `_`, `-`.");
 
     /** {@code muster.node.host}. */
     public static final Key NODE_HOST =
@@ -126,55 +129,55 @@ public final class ConfigKeys {
 
     /** {@code muster.node.port}. */
     public static final Key NODE_PORT =
-            number("muster.node.port", 0, 65535, Default.of("9993"), "Cluster port to bind; 0 takes any free one.");
+            number("muster.node.port", 0, 65535, Default.of("9993"), "Cluster port to bind; 0 selects a free port.");
 
     /** {@code muster.node.advertise}. */
     public static final Key NODE_ADVERTISE = key(
             "muster.node.advertise",
             Type.ADDRESS,
             Default.computed("own entry in `muster.peers`, else bound host or host name, and port"),
-            "What other nodes dial. Names are resolved again at every reconnect.");
+            "Address that other nodes connect to. Host names are resolved on every reconnect.");
 
     /** {@code muster.node.labels}. */
     public static final Key NODE_LABELS = key(
             "muster.node.labels",
             Type.TEXT,
             Default.computed("none"),
-            "Words that say what this node is, such as `zone-a,gpu`. All members see them, and can wait for those that"
-                    + " have them.");
+            "Labels of this node, such as `zone-a,gpu`. All members see them and can wait for"
+                    + " nodes that have them.");
 
     /** {@code muster.cluster.name}. */
     public static final Key CLUSTER_NAME = key(
             "muster.cluster.name",
             Type.TEXT,
             Default.of("muster"),
-            "Checked in the handshake: nodes of another cluster are refused.");
+            "Checked in the handshake: nodes with another cluster name are rejected.");
 
     /** {@code muster.peers}. */
     public static final Key PEERS = key(
             "muster.peers",
             Type.PEERS,
             Default.computed("none: a single node"),
-            "Nodes of the first configuration, `n1=h1:9993,n2=h2:9993` with this node among them, or bare `host:port`."
-                    + " Never read again once the cluster exists, but for addresses.");
+            "Initial voters, including this node: `n1=h1:9993,n2=h2:9993`, or bare `host:port`."
+                    + " Once the cluster exists, only the addresses are used.");
 
     /** {@code muster.discovery.dns}. */
     public static final Key DISCOVERY_DNS = key(
             "muster.discovery.dns",
             Type.TEXT,
             Default.computed("none"),
-            "Name whose addresses are peers, with the port of this node. Gives addresses, never voters.");
+            "DNS name that resolves to the peers; this node's port is assumed. Supplies" + " addresses, never voters.");
 
     /** {@code muster.discovery.file}. */
     public static final Key DISCOVERY_FILE = key(
             "muster.discovery.file",
             Type.PATH,
             Default.computed("none"),
-            "File with addresses of peers, `host:port`, one a line, read again and again. Never voters.");
+            "File with one peer `host:port` per line, reread periodically. Supplies addresses," + " never voters.");
 
     /** {@code muster.discovery.poll-interval}. */
     public static final Key DISCOVERY_POLL =
-            duration("muster.discovery.poll-interval", Default.of("5s"), "Time between two look-ups.");
+            duration("muster.discovery.poll-interval", Default.of("5s"), "Time between discovery lookups.");
 
     /** {@code muster.bootstrap.expect}. */
     public static final Key BOOTSTRAP_EXPECT = number(
@@ -182,20 +185,21 @@ public final class ConfigKeys {
             1,
             1000,
             Default.computed("nodes in `muster.peers`; none with discovery"),
-            "How many nodes found the cluster, once and for all, this one included. With discovery none is founded"
-                    + " before exactly so many have answered.");
+            "Number of initial voters, including this node. With discovery, the cluster forms"
+                    + " only when exactly this many nodes have answered.");
 
     /** {@code muster.heartbeat-interval}. */
     public static final Key HEARTBEAT_INTERVAL = duration(
             "muster.heartbeat-interval",
             Default.of("250ms", "100ms", "300ms"),
-            "Time between two heartbeats of a leader; at most a third of the election timeout is wise.");
+            "Time between a leader's heartbeats. Use at most a third of the election timeout.");
 
     /** {@code muster.election-timeout}. */
     public static final Key ELECTION_TIMEOUT = duration(
             "muster.election-timeout",
             Default.of("1s", "500ms", "3s"),
-            "T: silence of the leader before a follower asks for votes. A reset connection is noticed sooner.");
+            "T: how long a follower waits for the leader before it campaigns. A connection reset"
+                    + " is detected sooner.");
 
     /** {@code muster.election-jitter}. */
     public static final Key ELECTION_JITTER = new Key(
@@ -205,11 +209,15 @@ public final class ConfigKeys {
             2,
             List.of(),
             Default.of("0.5"),
-            "Each round draws its timeout from [T, T (1 + jitter)].");
+            "Each election round picks a random timeout in [T, T (1 + jitter)].");
 
     /** {@code muster.replication.max-inflight}. */
     public static final Key REPLICATION_INFLIGHT = number(
-            "muster.replication.max-inflight", 1, 1 << 16, Default.of("256"), "Appends on the way to one follower.");
+            "muster.replication.max-inflight",
+            1,
+            1 << 16,
+            Default.of("256"),
+            "Maximum appends in flight per follower.");
 
     /** {@code muster.replication.max-bytes}. */
     public static final Key REPLICATION_BYTES = size(
@@ -217,7 +225,7 @@ public final class ConfigKeys {
             64L << 10,
             1L << 30,
             Default.of("8MiB"),
-            "Bytes on the way to one follower.");
+            "Maximum bytes in flight per follower.");
 
     /** {@code muster.limits.command-size}. */
     public static final Key COMMAND_SIZE = size(
@@ -225,7 +233,7 @@ public final class ConfigKeys {
             1L << 10,
             (16L << 20) - (1L << 10),
             Default.of("8MiB"),
-            "Largest encoded command; larger ones are refused at the call, before anything is appended.");
+            "Maximum size of an encoded command. Larger ones are rejected before anything is" + " appended.");
 
     /** {@code muster.limits.frame-size}. */
     public static final Key FRAME_SIZE = size(
@@ -233,26 +241,27 @@ public final class ConfigKeys {
             128L << 10,
             64L << 20,
             Default.of("64MiB"),
-            "Largest frame on the wire, checked before memory is taken; at least 64 KiB more than a command.");
+            "Maximum size of a network frame, checked before allocation. At least 64 KiB more"
+                    + " than the command size.");
 
     /** {@code muster.limits.inflight-bytes}. */
     public static final Key INFLIGHT_BYTES = size(
             "muster.limits.inflight-bytes",
             64L << 10,
             1L << 40,
-            Default.computed("64MiB or a tenth of the heap, the smaller one"),
-            "Bytes of all commands that wait on this node.");
+            Default.computed("the smaller of 64MiB and a tenth of the heap"),
+            "Maximum total size of the commands pending on this node.");
 
     /** {@code muster.limits.queue}. */
     public static final Key QUEUE =
-            number("muster.limits.queue", 1, 1 << 20, Default.of("10000"), "Commands that wait on this node.");
+            number("muster.limits.queue", 1, 1 << 20, Default.of("10000"), "Maximum commands pending on this node.");
 
     /** {@code muster.limits.when-full}. */
     public static final Key WHEN_FULL = choice(
             "muster.limits.when-full",
             Default.of("wait"),
-            "What a call that blocks does when this node or the leader is full: `wait` for room until its deadline, or"
-                    + " `refuse` at once, with the time after which to try again.",
+            "What a blocking call does when this node or the leader is overloaded: `wait` until"
+                    + " its deadline, or `refuse` immediately with a retry delay.",
             "wait",
             "refuse");
 
@@ -262,33 +271,35 @@ public final class ConfigKeys {
             1,
             10_000,
             Default.of("1000"),
-            "Groups that may exist of those that are created at run time; the node that is asked decides.");
+            "Maximum number of groups created at run time. The node that receives the request" + " applies its limit.");
 
     /** {@code muster.limits.connections}. */
     public static final Key CONNECTIONS =
-            number("muster.limits.connections", 8, 1 << 16, Default.of("1000"), "Connections that this node accepts.");
+            number("muster.limits.connections", 8, 1 << 16, Default.of("1000"), "Maximum inbound connections.");
 
     /** {@code muster.limits.handshake-timeout}. */
     public static final Key HANDSHAKE_TIMEOUT = duration(
             "muster.limits.handshake-timeout",
             Default.of("2s"),
-            "Time that a new connection has to say who it is before it is closed.");
+            "Time in which a new connection must complete the handshake before it is closed.");
 
     /** {@code muster.write.timeout}. */
     public static final Key WRITE_TIMEOUT = duration(
             "muster.write.timeout",
             Default.computed("3 T"),
-            "Deadline of a write that names none, forwarding and retries included; a silent failover fits in.");
+            "Default timeout of a write, including forwarding and retries. Long enough for a"
+                    + " failover from a silent leader.");
 
     /** {@code muster.read.timeout}. */
     public static final Key READ_TIMEOUT =
-            duration("muster.read.timeout", Default.computed("T"), "Deadline of a read that names none.");
+            duration("muster.read.timeout", Default.computed("T"), "Default timeout of a read.");
 
     /** {@code muster.read.default}. */
     public static final Key READ_DEFAULT = choice(
             "muster.read.default",
             Default.of("linearizable"),
-            "Level of reads that name none. `bounded` is no default, since each such read needs a bound of its own.",
+            "Default consistency level of reads. `bounded` is not allowed, because each bounded"
+                    + " read needs its own bound.",
             "linearizable",
             "lease",
             "session",
@@ -298,15 +309,15 @@ public final class ConfigKeys {
     public static final Key CLOCK_DRIFT = duration(
             "muster.clock.max-drift",
             Default.of("50ms"),
-            "How far the clocks of two members may drift apart within 250 ms, so that reads by `lease` stay right; from"
-                    + " 250ms on there are no leases, and each such read asks the quorum.");
+            "Maximum drift between two members' clocks within 250 ms that `lease` reads tolerate."
+                    + " 250ms or more disables leases, so each such read contacts a quorum.");
 
     /** {@code muster.session.http}. */
     public static final Key SESSION_HTTP = choice(
             "muster.session.http",
             Default.of("header"),
-            "How the session of a client travels with REST requests and answers: in the header `Muster-Session`, in a"
-                    + " cookie of that name, or not at all.",
+            "How REST requests and responses carry the client session: in the `Muster-Session`"
+                    + " header, in a cookie of that name, or not at all.",
             "header",
             "cookie",
             "off");
@@ -315,24 +326,28 @@ public final class ConfigKeys {
     public static final Key SESSION_TIMEOUT = duration(
             "muster.session.timeout",
             Default.of("10m"),
-            "Idle time in log time after which a client session, and what it knows of repetitions, may go.");
+            "Idle time, in log time, after which a client session and its deduplication records" + " may expire.");
 
     /** {@code muster.idempotency.window}. */
     public static final Key IDEMPOTENCY_WINDOW = duration(
             "muster.idempotency.window",
             Default.of("24h"),
-            "How long the result of an idempotency key is kept, log time.");
+            "How long the result for an idempotency key is kept, in log time.");
 
     /** {@code muster.idempotency.max}. */
     public static final Key IDEMPOTENCY_MAX = number(
-            "muster.idempotency.max", 1, 10_000_000, Default.of("1000000"), "Keys kept at most; the oldest go first.");
+            "muster.idempotency.max",
+            1,
+            10_000_000,
+            Default.of("1000000"),
+            "Maximum idempotency keys kept; the oldest are evicted first.");
 
     /** {@code muster.health.readiness}. */
     public static final Key HEALTH_READINESS = choice(
             "muster.health.readiness",
             Default.of("caught-up"),
-            "`member`: started and part of the cluster. `quorum`: and a leader with a quorum is heard. `caught-up`: and"
-                    + " the state is level with the leader's commits.",
+            "`member`: started and a member. `quorum`: also in contact with a leader that has a"
+                    + " quorum. `caught-up`: also caught up with the leader's commit index.",
             "member",
             "quorum",
             "caught-up");
@@ -341,24 +356,24 @@ public final class ConfigKeys {
     public static final Key HEALTH_MAX_LAG = duration(
             "muster.health.max-lag",
             Default.of("1s"),
-            "How long the state may be behind the leader's commits for `caught-up`. A node that was cut off or"
-                    + " paused must first apply all that it has missed.");
+            "How long the state may lag behind the leader's commit index under `caught-up`. A"
+                    + " node that was partitioned or paused must first apply everything it missed.");
 
     /** {@code muster.health.stuck-after}. */
     public static final Key HEALTH_STUCK_AFTER = duration(
             "muster.health.stuck-after",
             Default.of("30s"),
-            "Time in which loop, log or applier get nowhere after which liveness is down.");
+            "Liveness fails when the event loop, log or applier makes no progress for this long.");
 
     /** {@code muster.shutdown.timeout}. */
     public static final Key SHUTDOWN_TIMEOUT =
-            duration("muster.shutdown.timeout", Default.of("10s"), "Bound on a stop in order.");
+            duration("muster.shutdown.timeout", Default.of("10s"), "Time limit of a graceful shutdown.");
 
     /** {@code muster.config.unknown}. */
     public static final Key CONFIG_UNKNOWN = choice(
             "muster.config.unknown",
             Default.of("error"),
-            "What a `muster.*` key means that nobody reads: `error` stops the start, `warn` logs it.",
+            "Effect of an unknown `muster.*` key: `error` fails startup, `warn` logs it.",
             "error",
             "warn");
 
@@ -366,8 +381,8 @@ public final class ConfigKeys {
     public static final Key TLS_MODE = choice(
             "muster.tls.mode",
             Default.of("off"),
-            "`off` in this version: members talk in plain text, so keep the cluster port in a trusted network."
-                    + " `required` is refused until it exists.",
+            "Only `off` is supported; `required` is rejected. Members communicate in plain text,"
+                    + " so keep the cluster port on a trusted network.",
             "off",
             "required");
 
@@ -435,27 +450,23 @@ public final class ConfigKeys {
 
     private ConfigKeys() {}
 
-    /**
-     * All keys with a fixed name.
-     *
-     * @return in the order of the book
-     */
+    /** {@return all keys with a fixed name, in the order of the documentation} */
     public static List<Key> all() {
         return ALL;
     }
 
     /**
-     * Tells whether somebody reads a key.
+     * Returns whether Muster reads a key.
      *
      * @param name full name
-     * @return true for the catalogue and for keys of bean methods
+     * @return true for keys in the catalog and keys of bean methods
      */
     public static boolean known(String name) {
         return ALL.stream().anyMatch(key -> key.name().equals(name)) || beanKey(name);
     }
 
     /**
-     * Tells whether a name belongs to a method of a bean.
+     * Returns whether a key configures a bean method.
      *
      * @param name full name
      * @return true for {@code muster.bean.<bean>.<method>.consistency}, {@code .max-staleness} and {@code .timeout}

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds names that were meant to be keys of ours and are none: nobody would read them, and nobody would notice. */
+/** Detects misspelled and unknown configuration keys, which would otherwise be ignored silently. */
 final class ConfigNames {
     /** In shorter names two other letters make another word. */
     private static final int SHORT = 15;
@@ -29,8 +29,8 @@ final class ConfigNames {
                 continue;
             }
             String text = meant == null
-                    ? "nobody reads this key" + nearest(name)
-                    : "nobody reads this variable, did you mean " + meant + "?";
+                    ? "unknown key" + nearest(name)
+                    : "unknown environment variable, did you mean " + meant + "?";
             if (warn) {
                 values.warning(1501, name, text);
             } else {
@@ -58,7 +58,7 @@ final class ConfigNames {
 
     private static String nearest(String name) {
         if (name.startsWith(ConfigKeys.BEAN_PREFIX)) {
-            return ": write muster.bean.<bean>.<method>.consistency, .max-staleness or .timeout";
+            return ": use muster.bean.<bean>.<method>.consistency, .max-staleness or .timeout";
         }
         String best = "";
         int distance = Integer.MAX_VALUE;

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns text into a {@link MusterConfig}: reads every key, then the rules that hold between keys. Used once. */
+/** Builds a {@link MusterConfig} from text values: parses every key, then checks the rules between keys. Single use. */
 final class ConfigReader {
     /** What a command may weigh in log and frame besides its bytes. */
     private static final long ENVELOPE_BYTES = 1 << 10;
@@ -86,10 +86,11 @@ final class ConfigReader {
                 MusterConfig.Peer peer = ConfigText.peer(part);
                 list.add(peer);
                 if (peer.id() != null && seen.put("id " + peer.id(), part) != null) {
-                    values.error(1505, ConfigKeys.PEERS, "node id '" + peer.id() + "' is there twice: ids are unique");
+                    values.error(
+                            1505, ConfigKeys.PEERS, "node id '" + peer.id() + "' is listed twice: ids must be unique");
                 }
                 if (seen.put("at " + peer.address(), part) != null) {
-                    values.error(1505, ConfigKeys.PEERS, "address " + peer.address() + " is there twice");
+                    values.error(1505, ConfigKeys.PEERS, "address " + peer.address() + " is listed twice");
                 }
             } catch (IllegalArgumentException e) {
                 values.error(1505, ConfigKeys.PEERS, String.valueOf(e.getMessage()));
@@ -99,7 +100,7 @@ final class ConfigReader {
         String named = values.set(ConfigKeys.DISCOVERY_FILE);
         Path file = named == null ? null : path(ConfigKeys.DISCOVERY_FILE, named);
         if (dns != null && file != null) {
-            values.error(1509, ConfigKeys.DISCOVERY_FILE, "muster.discovery.dns is set too: choose one of them");
+            values.error(1509, ConfigKeys.DISCOVERY_FILE, "muster.discovery.dns is also set: choose one of them");
         }
         boolean alone = dns == null && file == null;
         long expect = values.integer(ConfigKeys.BOOTSTRAP_EXPECT, list.isEmpty() ? (alone ? 1 : 0) : list.size());
@@ -113,7 +114,7 @@ final class ConfigReader {
                     1502,
                     ConfigKeys.NODE_HOST,
                     "'" + ConfigText.shown(host)
-                            + "' is no host: write a name or an address, without port or brackets");
+                            + "' is not a host: use a name or an address, without port or brackets");
         }
         int port = (int) values.integer(ConfigKeys.NODE_PORT);
         String id = nodeId(peers);
@@ -139,7 +140,7 @@ final class ConfigReader {
                         1504,
                         ConfigKeys.NODE_ID,
                         "not set: with " + (peers.list().isEmpty() ? "discovery" : "peers")
-                                + " each node needs a stable id of its own");
+                                + ", each node needs its own stable id");
                 return "unnamed";
             }
             String name = hostName();
@@ -150,8 +151,8 @@ final class ConfigReader {
             values.error(
                     1504,
                     ConfigKeys.NODE_ID,
-                    (id.isEmpty() ? "is empty" : "'" + ConfigText.shown(id) + "' is no node id")
-                            + ": give 1 to 128 letters, digits, '.', '_' or '-'");
+                    (id.isEmpty() ? "is empty" : "'" + ConfigText.shown(id) + "' is not a valid node id")
+                            + ": use 1 to 128 letters, digits, '.', '_' or '-'");
         } else if (!joins()
                 && !peers.list().isEmpty()
                 && peers.list().stream().allMatch(peer -> peer.id() != null)
@@ -159,7 +160,7 @@ final class ConfigReader {
             values.error(
                     1505,
                     ConfigKeys.PEERS,
-                    "this node, '" + id + "', is not in the list: give all nodes the same list with all nodes in it");
+                    "this node, '" + id + "', is not in the list: use the same complete list on all nodes");
         }
         return id;
     }
@@ -172,7 +173,7 @@ final class ConfigReader {
                 if (peer.id() == null) {
                     return peer.address();
                 }
-                values.error(1502, ConfigKeys.NODE_ADVERTISE, "'" + ConfigText.shown(text) + "': write host:port only");
+                values.error(1502, ConfigKeys.NODE_ADVERTISE, "'" + ConfigText.shown(text) + "': use host:port only");
             } catch (IllegalArgumentException e) {
                 values.error(1502, ConfigKeys.NODE_ADVERTISE, String.valueOf(e.getMessage()));
             }
@@ -203,13 +204,13 @@ final class ConfigReader {
                     1503,
                     ConfigKeys.HEARTBEAT_INTERVAL,
                     heartbeat.toMillis() + "ms is not below " + ConfigKeys.ELECTION_TIMEOUT.name() + " of "
-                            + election.toMillis() + "ms: followers would call elections between two heartbeats;"
-                            + " a third of it is a good value");
+                            + election.toMillis() + "ms: followers would start elections between heartbeats;"
+                            + " use a third of the election timeout");
         } else if (heartbeat.multipliedBy(3).compareTo(election) > 0) {
             values.warning(
                     1510,
                     ConfigKeys.HEARTBEAT_INTERVAL.name(),
-                    "more than a third of the election timeout: one lost heartbeat may cost an election");
+                    "more than a third of the election timeout: one lost heartbeat may cause an election");
         }
         return new MusterConfig.Timing(
                 heartbeat,
@@ -262,7 +263,7 @@ final class ConfigReader {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            values.error(1502, key, "'" + ConfigText.shown(text) + "' is no path: " + e.getReason());
+            values.error(1502, key, "'" + ConfigText.shown(text) + "' is not a valid path: " + e.getReason());
             return null;
         }
     }
@@ -317,33 +318,37 @@ final class ConfigReader {
             values.error(1509, ConfigKeys.FRAME_SIZE, "must be at least 64 KiB more than muster.limits.command-size");
         }
         if (limits.inflightBytes() < limits.commandSize() + ENVELOPE_BYTES) {
-            values.error(1509, ConfigKeys.INFLIGHT_BYTES, "must be larger than muster.limits.command-size, by 1 KiB");
+            values.error(
+                    1509, ConfigKeys.INFLIGHT_BYTES, "must be at least 1 KiB more than muster.limits.command-size");
         }
         if (storage.segmentSize() % 4096 != 0) {
-            values.error(1502, StorageKeys.LOG_SEGMENT, storage.segmentSize() + " is no multiple of 4 KiB");
+            values.error(1502, StorageKeys.LOG_SEGMENT, storage.segmentSize() + " is not a multiple of 4 KiB");
         }
         if (storage.segmentSize() / 4 < limits.commandSize() + ENVELOPE_BYTES) {
             values.error(
                     1509,
                     StorageKeys.LOG_SEGMENT,
-                    storage.segmentSize() + " bytes are too few for muster.limits.command-size of "
-                            + limits.commandSize() + ": a segment is at least four times as large, and 4 KiB");
+                    storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
+                            + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
         }
         if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
             values.error(
                     1509,
                     ConfigKeys.SESSION_TIMEOUT,
-                    "must be longer than muster.write.timeout, else a retry may outlive its session");
+                    "must be longer than muster.write.timeout, or a retry may outlive its session");
         }
         if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
-            values.error(1507, StorageKeys.LOG_FSYNC, "production acknowledges only what is on disk: use group");
+            values.error(
+                    1507,
+                    StorageKeys.LOG_FSYNC,
+                    "the production preset requires fsync before acknowledging: use group");
         }
         if (values.choice(ConfigKeys.TLS_MODE).equals("required")) {
             values.error(
                     1507,
                     ConfigKeys.TLS_MODE,
-                    "'required' does not exist in this version: set off, and keep the cluster port in a trusted"
-                            + " network");
+                    "'required' is not supported in this version: set off, and keep the cluster port on a"
+                            + " trusted network");
         }
         checkLeadership(config);
         checkPeersTogether(config);
@@ -353,14 +358,15 @@ final class ConfigReader {
             values.warning(
                     1510,
                     MembershipKeys.ROLE.name(),
-                    "muster.peers names this node: if those who found the cluster name it as well, it votes. Leave"
-                            + " it out of their list");
+                    "muster.peers lists this node: if the initial voters list it too, it will vote."
+                            + " Remove it from their list");
         }
         if (joins() && config.peers().single()) {
             values.error(
                     1509,
                     MembershipKeys.BOOTSTRAP_JOIN,
-                    "there is nobody to ask: name some members in muster.peers, or set muster.discovery.dns or .file");
+                    "there is no node to join: list members in muster.peers, or set muster.discovery.dns"
+                            + " or .file");
         }
     }
 
@@ -370,7 +376,7 @@ final class ConfigReader {
             values.warning(
                     1510,
                     MembershipKeys.LEADERSHIP_PREFERENCE.name(),
-                    "nobody may lead: this node is alone and an observer, so it will never be ready");
+                    "no node can lead: this is a single node and an observer, so it will never be ready");
         }
         if (leadership.priority() > 0 && leadership.preference() != MusterConfig.Preference.NORMAL) {
             values.warning(
@@ -387,8 +393,8 @@ final class ConfigReader {
                 values.warning(
                         1510,
                         property,
-                        "this JVM never asks for a host name again (-1 in its java.security): a peer that moves to"
-                                + " another address is not found. 30 seconds or less is a good value");
+                        "this JVM caches host name lookups forever (-1 in its java.security), so it cannot"
+                                + " find a peer whose address changes. Use 30 seconds or less");
             }
         }
     }
@@ -404,13 +410,13 @@ final class ConfigReader {
             values.error(
                     1506,
                     ConfigKeys.BOOTSTRAP_EXPECT,
-                    "discovery gives addresses, not a number of voters: say how many nodes form the cluster");
+                    "required with discovery, which supplies only addresses: set the number of initial" + " voters");
         }
         if (!peers.list().isEmpty() && peers.bootstrapExpect() > peers.list().size() && !peers.discovered()) {
             values.error(
                     1509,
                     ConfigKeys.BOOTSTRAP_EXPECT,
-                    "expects " + peers.bootstrapExpect() + " nodes, but muster.peers names "
+                    "expects " + peers.bootstrapExpect() + " nodes, but muster.peers lists "
                             + peers.list().size() + ": no cluster would ever form");
         }
         if (peers.bootstrapExpect() > 0
@@ -419,16 +425,16 @@ final class ConfigReader {
             values.warning(
                     1510,
                     ConfigKeys.BOOTSTRAP_EXPECT.name(),
-                    "has no effect: muster.peers names " + peers.list().size()
-                            + " nodes, and all of them found the cluster. Name the founders only, and let the others"
-                            + " join with muster.bootstrap.join=true");
+                    "has no effect: muster.peers lists " + peers.list().size()
+                            + " nodes, and all of them are initial voters. List only the initial voters, and let"
+                            + " the others join with muster.bootstrap.join=true");
         }
         boolean counted = peers.bootstrapExpect() > 0 && !values.faulty(ConfigKeys.PEERS);
         if (counted && peers.bootstrapExpect() % 2 == 0) {
             values.warning(
                     1510,
                     ConfigKeys.PEERS.name(),
-                    peers.bootstrapExpect() + " voters survive no more failures than " + (peers.bootstrapExpect() - 1)
+                    peers.bootstrapExpect() + " voters tolerate no more failures than " + (peers.bootstrapExpect() - 1)
                             + " do: use an odd number");
         }
     }

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durations, sizes, numbers and addresses as people write them. Apart from the reader, since annotations use the same
- * forms. Every method throws {@link IllegalArgumentException} with what is wrong and which forms are right.
+ * Parsers for durations, sizes, numbers and addresses, shared by configuration keys and annotations. On invalid input,
+ * each throws an {@link IllegalArgumentException} that names the accepted formats.
  */
 final class ConfigText {
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
@@ -57,7 +57,7 @@ final class ConfigText {
 
     private static IllegalArgumentException noDuration(String text) {
         return new IllegalArgumentException(
-                "'" + shown(text) + "' is no duration: write 300ms, 2s, 5m, 1h, 7d, or ISO such as PT0.3S");
+                "'" + shown(text) + "' is not a duration: use 300ms, 2s, 5m, 1h, 7d, or ISO such as PT0.3S");
     }
 
     static long size(String text) {
@@ -86,14 +86,14 @@ final class ConfigText {
 
     private static IllegalArgumentException noSize(String text) {
         return new IllegalArgumentException(
-                "'" + shown(text) + "' is no size in bytes: write 512, 64KiB, 8MiB or 1GiB");
+                "'" + shown(text) + "' is not a size in bytes: use 512, 64KiB, 8MiB or 1GiB");
     }
 
     static long integer(String text) {
         try {
             return Long.parseLong(text.strip());
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + shown(text) + "' is no whole number");
+            throw new IllegalArgumentException("'" + shown(text) + "' is not an integer");
         }
     }
 
@@ -101,7 +101,8 @@ final class ConfigText {
     static long percent(String text) {
         Matcher matcher = PERCENT.matcher(text.strip());
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + shown(text) + "' is no percentage: write whole ones such as 5%");
+            throw new IllegalArgumentException(
+                    "'" + shown(text) + "' is not a percentage: use a whole number such as 5%");
         }
         return Long.parseLong(matcher.group(1));
     }
@@ -115,7 +116,7 @@ final class ConfigText {
         } catch (NumberFormatException e) {
             // The sentence below says it.
         }
-        throw new IllegalArgumentException("'" + shown(text) + "' is no decimal number such as 0.5");
+        throw new IllegalArgumentException("'" + shown(text) + "' is not a decimal number such as 0.5");
     }
 
     /** Reads {@code host:port} or {@code [v6]:port}, with an id before an equals sign or without. */
@@ -133,7 +134,7 @@ final class ConfigText {
         }
         if (!validHost(host) || (id != null && !validId(id))) {
             throw new IllegalArgumentException("'" + shown(text)
-                    + "' is no peer: write id=host:port or host:port, an IPv6 address in brackets, ids of letters,"
+                    + "' is not a peer: use id=host:port or host:port, an IPv6 address in brackets, ids of letters,"
                     + " digits, '.', '_' and '-'");
         }
         return new MusterConfig.Peer(id, host, port(address.substring(colon + 1), text));
@@ -147,7 +148,7 @@ final class ConfigText {
             }
         }
         throw new IllegalArgumentException(
-                "port '" + shown(digits) + "' in '" + shown(text) + "': give a number from 1 to 65535");
+                "port '" + shown(digits) + "' in '" + shown(text) + "': use a number from 1 to 65535");
     }
 
     /** Words between commas, each once. */
@@ -157,13 +158,13 @@ final class ConfigText {
         for (String label : labels) {
             if (!label.matches("[A-Za-z0-9._:/=-]{1,63}")) {
                 throw new IllegalArgumentException("'" + shown(label)
-                        + "' is no label: give 1 to 63 letters, digits, '.', '_', ':', '/', '=' or '-'");
+                        + "' is not a valid label: use 1 to 63 letters, digits, '.', '_', ':', '/', '=' or '-'");
             }
         }
         int chars = labels.stream().mapToInt(String::length).sum();
         if (chars > LABELS_CHARS_MAX) {
-            throw new IllegalArgumentException(chars + " characters in all labels: they travel in each handshake, give "
-                    + LABELS_CHARS_MAX + " at most");
+            throw new IllegalArgumentException("the labels have " + chars + " characters in total: use at most "
+                    + LABELS_CHARS_MAX + ", because every handshake carries them");
         }
         return labels;
     }

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one key after the other and collects what is wrong, so that a start reports everything at once. A wrong value
- * is replaced by its default, and reading goes on.
+ * Reads typed configuration values and collects their problems, so that startup reports all of them at once. An invalid
+ * value is replaced by its default and reading continues.
  */
 final class ConfigValues {
     private final Function<String, @Nullable String> source;
@@ -74,7 +74,7 @@ final class ConfigValues {
             error(
                     1511,
                     key,
-                    "'" + ConfigText.shown(value) + "' looks like a service link of Kubernetes: set enableServiceLinks:"
+                    "'" + ConfigText.shown(value) + "' looks like a Kubernetes service link: set enableServiceLinks:"
                             + " false in the pod, or rename the service");
             return null;
         }
@@ -103,7 +103,7 @@ final class ConfigValues {
         if (key.choices().contains(word)) {
             return word;
         }
-        error(1502, key, "'" + ConfigText.shown(value) + "' is none of " + String.join(", ", key.choices()));
+        error(1502, key, "'" + ConfigText.shown(value) + "' is not one of " + String.join(", ", key.choices()));
         return key.unset().under(preset);
     }
 
@@ -140,7 +140,7 @@ final class ConfigValues {
                     && duration.compareTo(Duration.ofMillis(key.high())) <= 0) {
                 return duration;
             }
-            error(1502, key, "'" + ConfigText.shown(value) + "' is out of range: give 1ms to 366d");
+            error(1502, key, "'" + ConfigText.shown(value) + "' is out of range: use 1ms to 366d");
         } catch (IllegalArgumentException e) {
             error(1502, key, String.valueOf(e.getMessage()));
         }
@@ -192,7 +192,7 @@ final class ConfigValues {
     }
 
     private static String outOfRange(String value, ConfigKeys.Key key) {
-        return "'" + ConfigText.shown(value) + "' is out of range: give " + key.low() + " to " + key.high()
+        return "'" + ConfigText.shown(value) + "' is out of range: use " + key.low() + " to " + key.high()
                 + (key.type() == ConfigKeys.Type.SIZE
                         ? " bytes"
                         : key.type() == ConfigKeys.Type.PERCENT ? " percent" : "");

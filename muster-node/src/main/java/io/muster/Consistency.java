@@ -1,23 +1,27 @@
 package io.muster;
 
 /**
- * How fresh the answer of a read must be. Each level names its price and what it refuses; none of them blocks a write.
- * All are answered by the node where the read is made.
+ * The consistency level of a read. Every level is served by the node on which the read is made, and none blocks writes
+ * while it waits.
  */
 public enum Consistency {
     /**
-     * Sees every write that was acknowledged before the read began; costs one quorum round, shared by waiting reads.
+     * Sees every write acknowledged before the read began. Costs one quorum round trip, shared by all waiting reads.
      */
     LINEARIZABLE,
     /**
-     * The same while clocks drift apart by less than {@code muster.clock.max-drift}. The leader answers without a round
-     * while its lease holds, a follower asks the leader; without a lease it is LINEARIZABLE.
+     * Gives the guarantee of {@link #LINEARIZABLE} as long as clock drift stays below {@code muster.clock.max-drift}.
+     * The leader serves the read without a round trip while it holds a lease; a follower asks the leader. Without a
+     * lease, the read is performed as {@code LINEARIZABLE}.
      */
     LEASE,
-    /** Sees the client's own writes and never goes back, across nodes; waits only if this node is behind that. */
+    /** Guarantees read-your-writes and monotonic reads across nodes. Waits only if this node is behind the session. */
     SESSION,
-    /** Sees a state that is at most so old; costs a round only if nothing so young is known here. */
+    /**
+     * Sees a state no older than a given bound. Costs a round trip only if this node's state is not known to be that
+     * recent.
+     */
     BOUNDED,
-    /** Sees what is applied on this node now; also answered without a quorum. */
+    /** Sees the state currently applied on this node. Works without a quorum. */
     LOCAL
 }

@@ -8,105 +8,106 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The data directory of a node that does not run: what is wrong with it, what stands in it, and how the node comes back
- * if something is damaged. All of it is read by the code by which a node starts, so what passes here starts there.
+ * Offline tools that verify, inspect and repair the data directory of a stopped node. They read it with the code that a
+ * node uses at startup, so a directory that passes verification can be started.
  *
- * <p>Every call takes the lock of the directory and is refused while a node has it. A disk of any size is read in a
- * bounded amount of memory beside the index of the log, which a node holds as well.
+ * <p>Every call locks the directory and fails while a node holds the lock. Memory use is bounded for any amount of
+ * data, apart from the log index, which a running node also holds.
  *
- * <p>If the application brings a {@link Storage} of its own it must be named here as well. Such a log and such
- * snapshots are looked through by opening them as a node does, which may change their files.
+ * <p>If the application uses a custom {@link Storage}, pass it here too. A custom log and custom snapshots are checked
+ * by opening them as a node does, which may modify their files.
  */
 public interface DataDirectory {
     /**
-     * Names a data directory; nothing is read yet.
+     * Returns the tools for a data directory, without reading it.
      *
-     * @param directory what {@code muster.data.dir} of the node says
-     * @return ready for any number of calls, from any thread, one at a time
+     * @param directory the node's {@code muster.data.dir}
+     * @return a reusable instance, for one call at a time from any thread
      */
     static DataDirectory at(Path directory) {
         return at(directory, Storage.STANDARD);
     }
 
     /**
-     * Names a data directory, and what its node keeps elsewhere; nothing is read yet.
+     * Returns the tools for a data directory with custom storage, without reading either.
      *
-     * @param directory what {@code muster.data.dir} of the node says
-     * @param storage what {@link MusterNode.Builder#storage} was given, or the bean
-     * @return ready for any number of calls, from any thread, one at a time
+     * @param directory the node's {@code muster.data.dir}
+     * @param storage the storage passed to {@link MusterNode.Builder#storage} or provided as a bean
+     * @return a reusable instance, for one call at a time from any thread
      */
     static DataDirectory at(Path directory, Storage storage) {
         return NodeFactory.installed().data(directory, storage);
     }
 
     /**
-     * Reads every byte that counts, and changes none.
+     * Reads and checks all live data without modifying it.
      *
-     * @return everything that was found, in the order of the files; empty if all is well
-     * @throws DeploymentRejectedException if a node runs there, or there is no such directory, or its application
-     *     brings a log that was not named
+     * @return the findings in file order; empty if there are no problems
+     * @throws DeploymentRejectedException if a node is using the directory, the directory does not exist, or it belongs
+     *     to a custom log that was not passed
      */
     List<Finding> verify();
 
     /**
-     * Shows the records of the log in the order in which they were written, also of one that is damaged: what cannot be
-     * read is left out.
+     * Lists the log records in the order in which they were written. Unreadable parts of a damaged log are skipped.
      *
-     * @param each is given one after the other; what it throws ends the call
-     * @throws DeploymentRejectedException if a node runs there, or there is no such directory
-     * @throws StorageException if the disk refuses, or a newer version wrote the log
+     * @param each receives each record; an exception from it ends the call
+     * @throws DeploymentRejectedException if a node is using the directory, or the directory does not exist
+     * @throws StorageException if an I/O operation fails, or a newer version wrote the log
      */
     void dump(Consumer<? super Entry> each);
 
     /**
-     * Lets a node come back whose data are damaged. Never cuts off or patches anything: with a shorter log than the
-     * others know of it, a node could help to elect somebody who lacks what was acknowledged. So if something is lost,
-     * all data are put aside, and the node starts without any, does not vote, and gets them from the leader again, as a
-     * learner first. Does nothing if nothing is damaged.
+     * Prepares a node with damaged data to rejoin its cluster. Does nothing if there is no damage.
      *
-     * <p>Repair one node at a time, and wait until it is ready: the leader takes it in again with a majority of the
-     * others. What a storage of the application keeps cannot be put aside here; the refusal says what to do instead.
+     * <p>Repair never truncates or patches the log: a node with a shorter log than it has acknowledged could help elect
+     * a leader that lacks committed entries. If anything is lost, all data is moved to a subdirectory instead. The node
+     * then starts empty, does not vote, and resynchronizes from the leader as a learner.
      *
-     * @return what was done
-     * @throws DeploymentRejectedException if a node runs there, or there is no such directory
-     * @throws StorageException if nothing can be done: the text says why. Nothing was changed then, unless the disk
-     *     refused in the middle; the node does not vote after that either, and the call may be made again
+     * <p>Repair one node at a time and wait until it is ready; the leader needs a majority of the other members to
+     * readmit it. This method cannot move the data of a custom storage; the exception then says what to do.
+     *
+     * @return a report of the repair
+     * @throws DeploymentRejectedException if a node is using the directory, or the directory does not exist
+     * @throws StorageException if repair is impossible; the message says why. Nothing is changed, unless an I/O
+     *     operation failed midway; in that case the node still does not vote, and the call can be repeated
      */
     Repair repair();
 
     /**
-     * For the night in which a majority of the voters is lost for ever: makes a <em>new cluster</em> of the data of
-     * this one node. It is the only voter of every group there; others join it with empty directories.
+     * Creates a <em>new cluster</em> from the data of this node, after a majority of the voters is permanently lost.
+     * This node becomes the only voter of every group; other nodes join with empty data directories.
      *
-     * <p><strong>Unsafe</strong>, which is why it must be confirmed. What the others had acknowledged and this node had
-     * not received is lost, and nobody can tell how much that is. What this node has received and nobody had
-     * acknowledged becomes committed. And should the others come back they are a cluster of their own: it never talks
-     * with the new one, but clients may find both. So make sure first that they stay away. As long as a majority may
-     * come back, wait for it.
+     * <p><strong>This operation is unsafe</strong> and must be confirmed. Acknowledged writes that this node had not
+     * received are lost, and their number cannot be determined. Unacknowledged entries that this node had received
+     * become committed. If the other nodes return, they form a separate cluster. It never communicates with the new
+     * one, but clients may reach both, so first make sure that those nodes stay down. If a majority may still return,
+     * wait for it.
      *
-     * <p>Keeps all that this node holds. Refused if any of that is damaged. If it breaks off the node does not start
-     * before the call was made again. The node says in its log and in {@link ClusterStatus#warning()} from then on
-     * where its cluster comes from.
+     * <p>All data of this node is kept. The call fails if any of it is damaged. If the call is interrupted, the node
+     * does not start until it is repeated. Afterwards the node permanently reports the origin of its cluster in its log
+     * and in {@link ClusterStatus#warning()}.
      *
-     * @param confirmation {@code "n1 goes on alone"}, with the id of the node whose data these are
-     * @return what the new cluster begins with
-     * @throws IllegalArgumentException if the confirmation says anything else; nothing was changed
-     * @throws DeploymentRejectedException if a node runs there, or there are no data of a node
-     * @throws StorageException if something is damaged: the text names file and offset, and nothing was changed; or if
-     *     the disk refuses
+     * @param confirmation {@code "n1 goes on alone"}, with the id of the node that owns the directory
+     * @return the initial state of the new cluster
+     * @throws IllegalArgumentException if the confirmation is different; nothing is changed
+     * @throws DeploymentRejectedException if a node is using the directory, or it contains no node data
+     * @throws StorageException if data is damaged, in which case the message names the file and offset and nothing is
+     *     changed; or if an I/O operation fails
      */
     NewCluster unsafeNewCluster(String confirmation);
 
-    /** What a finding means for the node. */
+    /** The severity of a finding. */
     enum Meaning {
-        /** The next start puts it right by itself. */
-        HARMLESS("nothing to do, the next start puts it right"),
-        /** Damaged, but the node has all that it needs without it. */
-        SPARE("the node keeps its data; repair puts the file aside"),
-        /** Something that was durable, and may have been promised to others, is damaged or gone. */
-        LOST("the node must not go on with the rest; repair puts all aside, and the others give it its data again"),
-        /** Not for a repair to decide: a file of another node or of a newer version, or a disk that refuses. */
-        BLOCKED("repair does not touch this; do what the text says");
+        /** The node corrects this automatically at the next start. */
+        HARMLESS("no action needed; the next start corrects it"),
+        /** A file is damaged, but the node does not need it. */
+        SPARE("the node keeps its data; repair moves the file away"),
+        /** Durable data, which may have been acknowledged to other nodes, is damaged or missing. */
+        LOST("the node must not run on the remaining data; repair moves all of it away, and the"
+                + " node resynchronizes from its peers"),
+        /** Repair cannot resolve this: a file belongs to another node or a newer version, or an I/O operation fails. */
+        BLOCKED("repair cannot resolve this; follow the message");
 
         private final String advice;
 
@@ -114,26 +115,22 @@ public interface DataDirectory {
             this.advice = advice;
         }
 
-        /**
-         * What to do.
-         *
-         * @return in words
-         */
+        /** {@return the recommended action, as text} */
         public String advice() {
             return advice;
         }
     }
 
     /**
-     * Something that is not as it should be.
+     * A problem found in a data directory.
      *
-     * @param meaning what follows from it
-     * @param file name below the data directory
-     * @param offset where in the file it begins; a batch of records is checked as a whole
-     * @param what what was found there
+     * @param meaning the severity
+     * @param file the file name, relative to the data directory
+     * @param offset the offset at which the problem begins; a batch of records is checked as a whole
+     * @param what a description of the problem
      */
     record Finding(Meaning meaning, String file, long offset, String what) {
-        /** A line for people. */
+        /** Returns a one-line description. */
         @Override
         public String toString() {
             return meaning + " " + file + " at offset " + offset + ": " + what + " (" + meaning.advice() + ")";
@@ -141,26 +138,26 @@ public interface DataDirectory {
     }
 
     /**
-     * A record of the log.
+     * A log record.
      *
-     * @param file name below the data directory; the class of the storage for a log that an application brings
-     * @param offset where it stands in the file, 0 if nobody knows
-     * @param group number of its group, 1 is the default group
-     * @param kind {@code COMMAND}, {@code CONFIG}, {@code NOOP} and {@code SESSION} are entries; {@code HARDSTATE} is a
-     *     term and vote of this node, with the commit index in place of the index; {@code TRUNCATE_SUFFIX} takes back
-     *     all entries from its index on; {@code COMPACT_PREFIX} says that a snapshot covers all up to its index
-     * @param term its term
-     * @param index its index
-     * @param bytes size of its content
+     * @param file the file name, relative to the data directory; for a custom log, the class of the storage
+     * @param offset the offset in the file, or 0 if unknown
+     * @param group the group number; 1 is the default group
+     * @param kind {@code COMMAND}, {@code CONFIG}, {@code NOOP} or {@code SESSION} for an entry; {@code HARDSTATE} for
+     *     this node's term and vote, with the commit index as the index; {@code TRUNCATE_SUFFIX} for the removal of all
+     *     entries from the index on; {@code COMPACT_PREFIX} when a snapshot covers all entries up to the index
+     * @param term the term
+     * @param index the index
+     * @param bytes the payload size
      */
     record Entry(String file, long offset, int group, String kind, long term, long index, int bytes) {}
 
     /**
-     * A cluster that was made of the data of one node.
+     * A cluster created from the data of one node.
      *
-     * @param clusterId its id
-     * @param formerId id of the cluster that was given up
-     * @param groups what there is of each group
+     * @param clusterId the id of the new cluster
+     * @param formerId the id of the abandoned cluster
+     * @param groups the data kept for each group
      */
     record NewCluster(String clusterId, String formerId, List<Kept> groups) {
         /** Copies the list. */
@@ -168,37 +165,39 @@ public interface DataDirectory {
             groups = List.copyOf(groups);
         }
 
-        /** Says what may have been lost. */
+        /** Returns a description of what may have been lost. */
         @Override
         public String toString() {
-            return "cluster " + clusterId + " was made of the data of this node alone, cluster " + formerId
-                    + " is given up. Whatever others had acknowledged behind these entries is lost: " + groups;
+            return "cluster " + clusterId + " was created from the data of this node alone; cluster " + formerId
+                    + " is abandoned. Writes that other nodes acknowledged after these entries are lost: " + groups;
         }
     }
 
     /**
-     * How far the data of a group go.
+     * The extent of the data kept for one group.
      *
-     * @param group number of the group, 1 is the default group
-     * @param lastIndex index of the last entry that is kept; all up to it count as committed now
-     * @param lastTerm its term
-     * @param commitIndex up to where this node knew for sure that they had been committed; it may have been more
+     * @param group the group number; 1 is the default group
+     * @param lastIndex the index of the last entry kept; all entries up to it now count as committed
+     * @param lastTerm the term of that entry
+     * @param commitIndex the highest index that this node knew to be committed; the true commit index may have been
+     *     higher
      */
     record Kept(int group, long lastIndex, long lastTerm, long commitIndex) {
-        /** For people. */
+        /** Returns a one-line description. */
         @Override
         public String toString() {
-            return "group " + group + " up to entry " + lastIndex + " of term " + lastTerm + " (committed for sure: "
+            return "group " + group + " up to entry " + lastIndex + " of term " + lastTerm + " (known to be committed: "
                     + commitIndex + ")";
         }
     }
 
     /**
-     * What a repair did.
+     * The report of a repair.
      *
-     * @param findings what was found before
-     * @param rejoins whether the node has to get its data from the others again
-     * @param aside where the damaged files are now; empty if nothing was moved. Delete them when the node is ready
+     * @param findings the findings before the repair
+     * @param rejoins whether the node must resynchronize from its peers
+     * @param aside the directory that now holds the damaged files, or empty if nothing was moved. Delete it once the
+     *     node is ready
      */
     record Repair(List<Finding> findings, boolean rejoins, Optional<Path> aside) {
         /** Copies the list. */
@@ -206,13 +205,13 @@ public interface DataDirectory {
             findings = List.copyOf(findings);
         }
 
-        /** A line for people. */
+        /** Returns a one-line description. */
         @Override
         public String toString() {
             String where =
                     aside.map(path -> ", the damaged files are in " + path).orElse("");
             return (rejoins
-                            ? "start the node: it does not vote until the others have given it its data again"
+                            ? "start the node: it does not vote until it has resynchronized from its peers"
                             : "start the node: it has all of its data")
                     + where;
         }

@@ -3,21 +3,21 @@ package io.muster;
 import java.util.List;
 
 /**
- * The application or its configuration has mistakes, all of them listed. Definite: nothing was started. A retry fails
- * in the same way; mend what is listed.
+ * Thrown when the application or its configuration is invalid; lists all problems. The outcome is definite: nothing was
+ * started. A retry fails in the same way until the problems are fixed.
  */
 public class DeploymentRejectedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-1000";
 
     private final String[] problems;
 
     /**
-     * Lists all problems.
+     * Creates an exception that lists the given problems.
      *
-     * @param problems one sentence each, starting with its code
+     * @param problems one message per problem, each starting with its code
      */
     public DeploymentRejectedException(List<String> problems) {
         super(CODE, Outcome.DEFINITE, false, text(problems), null);
@@ -26,21 +26,17 @@ public class DeploymentRejectedException extends MusterException {
 
     private static String text(List<String> problems) {
         return problems.size() + (problems.size() == 1 ? " problem" : " problems")
-                + " to mend before this can start:\n  " + String.join("\n  ", problems);
+                + " to fix before this can start:\n  " + String.join("\n  ", problems);
     }
 
-    /** None: where the check stands in our code helps nobody, and containers print it before what has to be mended. */
+    /** Omits the stack trace, which does not help the user and which containers would print before the problems. */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized") // changes nothing
     public Throwable fillInStackTrace() {
         return this;
     }
 
-    /**
-     * What has to be mended.
-     *
-     * @return one sentence each, starting with its code
-     */
+    /** {@return one message per problem, each starting with its code} */
     public List<String> problems() {
         return List.of(problems);
     }

@@ -7,54 +7,56 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One Raft group seen from this node: writes go through its leader, reads are answered here. Safe for many threads. */
+/**
+ * A Raft group, accessed through this node. Writes go through the group's leader; reads are served locally. This
+ * interface is thread-safe.
+ */
 public interface Group {
-    /**
-     * Name of the group.
-     *
-     * @return such as {@code default}
-     */
+    /** {@return the group name, such as {@code default}} */
     String name();
 
     /**
-     * Draws the id of one logical call. Reuse it for retries of that call after an unknown outcome or a refusal, and
-     * only for those: another command under a used id is answered with the result of the first. An id without an answer
-     * may be used again for about a minute; one that was answered while it is among the last few dozen of this node,
-     * and after that the retry ends with {@link SessionExpiredException}, never with a second application.
+     * Allocates the id of one logical call. Reuse the id only to retry that call after an unknown outcome or a
+     * rejection: a different command with a used id receives the result of the first command.
      *
-     * @return an id that nobody else has
+     * <p>An id without a result can be reused for about a minute. An id with a result can be reused while it is among
+     * the last few dozen of this node. A later retry fails with {@link SessionExpiredException}; it is never applied a
+     * second time.
+     *
+     * @return a unique id
      */
     CommandId newCommand();
 
     /**
-     * Submits an encoded command. Never blocks; the future completes at commit and apply, on a virtual thread. Refusals
-     * that are retryable are retried until the deadline, always with one id; only a full node refuses at once. Bytes
-     * that are no command of the group are refused before they enter the log.
+     * Submits an encoded command without blocking. The future completes on a virtual thread once the command is
+     * committed and applied. Retryable failures are retried with the same id until the deadline; only an overloaded
+     * node rejects the call immediately. Bytes that are not a command of this group are rejected before they enter the
+     * log.
      *
-     * @param command bytes for the handler of the group, not copied: do not change them afterwards
-     * @param options deadline, id and key of the call
-     * @return completes with the result, or exceptionally with a {@link MusterException}
+     * @param command the bytes for the group's handler; not copied, so do not modify them afterwards
+     * @param options the timeout, command id and idempotency key
+     * @return a future that completes with the result, or exceptionally with a {@link MusterException}
      */
     CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options);
 
     /**
-     * Submits an encoded command and waits for its result. Unlike {@link #submit} it also waits, until the deadline,
-     * for room on a node that is full.
+     * Submits an encoded command and waits for its result. Unlike {@link #submit}, this method waits until the deadline
+     * for capacity on an overloaded node.
      *
-     * @param command bytes for the handler of the group, not copied: do not change them afterwards
-     * @param options deadline, id and key of the call
+     * @param command the bytes for the group's handler; not copied, so do not modify them afterwards
+     * @param options the timeout, command id and idempotency key
      * @return the result
      * @throws MusterException if the command could not be applied, or its outcome is not known
      */
     CommandResult call(byte[] command, WriteOptions options);
 
     /**
-     * Writes a command of the group's {@link StateMachine} and waits for its result. An exception that the state
-     * machine threw is thrown here, also a checked one, under its own type when it can be rebuilt.
+     * Writes a command of the group's {@link StateMachine} and waits for its result. An exception thrown by the state
+     * machine, even a checked one, is rethrown here, with its own type if it can be rebuilt.
      *
      * @param <R> type of results
      * @param command a command of the state machine's type
-     * @param timeout deadline of the call
+     * @param timeout the time limit of the call
      * @return the result
      * @throws MusterException if the command could not be applied, or its outcome is not known
      * @throws IllegalStateException if the group has no typed state machine
@@ -67,33 +69,33 @@ public interface Group {
      *
      * @param <R> type of results
      * @param command a command of the state machine's type
-     * @param timeout deadline of the call
-     * @return completes with the result, with the application's exception, or with a {@link MusterException}
+     * @param timeout the time limit of the call
+     * @return a future for the result; it fails with the application's exception or a {@link MusterException}
      * @throws IllegalStateException if the group has no typed state machine
      */
     <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout);
 
     /**
-     * Runs a query over the state once the level is satisfied, under the shared lock of the group: no command is
-     * applied meanwhile, so keep it short. Nothing is locked while it waits. At the levels LEASE and BOUNDED the query
-     * runs again if a lease or the bound ended before its answer was there.
+     * Runs a query on the state once the consistency level is satisfied. The query holds the group's read lock, which
+     * blocks commands, so keep it short. No lock is held while waiting. At the levels {@code LEASE} and
+     * {@code BOUNDED}, the query runs again if the lease or the bound expires before it returns.
      *
-     * @param <T> type of the answer
-     * @param options how fresh the state must be, and the deadline of the wait
-     * @param query reads the state, changes nothing and returns no reference into it
+     * @param <T> the result type
+     * @param options the consistency level and the timeout
+     * @param query reads the state; must not modify it or return a reference into it
      * @return what the query returned
      * @throws MusterException if the level cannot be satisfied within the deadline
-     * @throws IllegalArgumentException at level SESSION outside of a session, see {@link #in}
+     * @throws IllegalArgumentException if the level is {@code SESSION} and there is no session; see {@link #in}
      */
     <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query);
 
     /**
-     * Runs a query over the state, as {@link #read(ReadOptions, Supplier)}.
+     * Runs a query on the state, like {@link #read(ReadOptions, Supplier)}.
      *
-     * @param <T> type of the answer
-     * @param level how fresh the state must be; not BOUNDED, which needs its bound
-     * @param timeout deadline of the wait
-     * @param query reads the state, changes nothing and returns no reference into it
+     * @param <T> the result type
+     * @param level the consistency level; not {@code BOUNDED}, which needs a bound
+     * @param timeout the maximum time to wait
+     * @param query reads the state; must not modify it or return a reference into it
      * @return what the query returned
      * @throws MusterException if the level cannot be satisfied within the deadline
      */
@@ -102,40 +104,37 @@ public interface Group {
     }
 
     /**
-     * The state machine of this node, for the queries of {@link #read}: outside of them it changes at any time.
+     * Returns this node's state machine, for use in the queries of {@link #read}. Outside a query it can change at any
+     * time.
      *
-     * @param <S> its class
-     * @param type its class
-     * @return the same object as long as the group runs here
+     * @param <S> the type of the state machine
+     * @param type the class of the state machine
+     * @return the same object for as long as the group runs on this node
      * @throws IllegalStateException if the group has no state machine of this class
      */
     <S> S machine(Class<S> type);
 
     /**
-     * The same group for one client: its writes and reads are noted in the session, and its reads at level SESSION see
-     * at least what the session has seen, here or elsewhere.
+     * Returns a view of this group that is bound to a client session. The view records its writes and reads in the
+     * session. Its reads at level {@code SESSION} see at least what the session has seen on any node.
      *
-     * @param session what the client has seen
-     * @return a view that costs nothing and can be thrown away
+     * @param session the client's session
+     * @return a lightweight view that need not be closed
      * @throws io.muster.read.SessionTokenException if the session has seen this group in another cluster
      */
     Group in(ClientSession session);
 
     /**
-     * Waits until this node has applied a position of the log, for example that of a write which went through another
-     * node. Without waiting if it has already.
+     * Waits until this node has applied a log index, such as that of a write made through another node. Completes
+     * immediately if it already has.
      *
-     * @param index position in the log, such as {@link CommandResult#index()}
-     * @param timeout deadline of the wait
-     * @return completes with the position that is applied, at least {@code index}, or with a
+     * @param index the log index, such as {@link CommandResult#index()}
+     * @param timeout the maximum time to wait
+     * @return a future that completes with the applied index, which is at least {@code index}, or with a
      *     {@link io.muster.read.StaleReadException} at the deadline
      */
     CompletableFuture<Long> whenApplied(long index, Duration timeout);
 
-    /**
-     * What this node knows about the group now.
-     *
-     * @return a snapshot, taken without waiting
-     */
+    /** {@return the current local status of this group, without blocking} */
     ClusterStatus status();
 }

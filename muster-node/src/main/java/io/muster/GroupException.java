@@ -3,28 +3,32 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group that is created and deleted while the cluster runs is not there, or cannot be had as asked. DEFINITE; only
- * {@link Reason#UNFINISHED} is UNKNOWN. Whether trying again helps depends on the {@link #reason}.
+ * Thrown when a group that is managed at run time does not exist, or cannot be created, deleted or used as requested.
+ * The outcome is definite, except for {@link Reason#UNFINISHED}. Whether a retry can succeed depends on the
+ * {@link #reason}.
  */
 public class GroupException extends MusterException {
-    /** Code of this exception. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0607";
 
     private static final long serialVersionUID = 1L;
 
-    /** What stood in the way. */
+    /** Why the operation failed. */
     public enum Reason {
-        /** There is no such group: it was deleted, or never created, or this node has not heard of it yet. */
+        /** The group was deleted, was never created, or is not yet known to this node. */
         GONE(false),
-        /** It exists, and is of another kind. */
+        /** The group exists with a different kind. */
         OTHER_KIND(false),
-        /** The application brings it along: it can neither be created nor deleted. */
+        /** The group is static, so it cannot be created or deleted. */
         FIXED(false),
-        /** There are as many groups as {@code muster.limits.groups} allows: delete one, or raise the limit. */
+        /** The limit {@code muster.limits.groups} is reached. Delete a group or raise the limit. */
         TOO_MANY(false),
-        /** It exists, but not here: this build does not know its kind, or could not make its state machine. */
+        /**
+         * The group exists but does not run on this node: this build lacks its kind or could not create its state
+         * machine.
+         */
         NOT_HERE(true),
-        /** It has begun, and had not ended at the deadline. It will: the same call waits for it. */
+        /** The operation started but did not finish in time. It will finish; repeat the call to wait for it. */
         UNFINISHED(true);
 
         private final boolean retryable;
@@ -38,12 +42,12 @@ public class GroupException extends MusterException {
     private final String group;
 
     /**
-     * A refusal.
+     * Creates an exception for a failed group operation.
      *
-     * @param reason what stood in the way
+     * @param reason why the operation failed
      * @param group name of the group
-     * @param text in words
-     * @param commandId id of the call, null if it is none with a command
+     * @param text a description of the failure
+     * @param commandId the id of the call, or null if the call has no command
      */
     public GroupException(Reason reason, String group, String text, @Nullable CommandId commandId) {
         super(
@@ -56,20 +60,12 @@ public class GroupException extends MusterException {
         this.group = group;
     }
 
-    /**
-     * What stood in the way.
-     *
-     * @return the reason
-     */
+    /** {@return the reason why the operation failed} */
     public Reason reason() {
         return reason;
     }
 
-    /**
-     * Which group it is about.
-     *
-     * @return its name
-     */
+    /** {@return the name of the affected group} */
     public String group() {
         return group;
     }

@@ -3,19 +3,19 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotency key was used for another command before. Definite: this command was not applied. A retry fails in the
- * same way; use a new key for a new command.
+ * Thrown when an idempotency key was already used for a different command. The outcome is definite: this command was
+ * not applied. A retry fails in the same way; use a new key for a new command.
  */
 public class IdempotencyConflictException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0110";
 
     /**
-     * Names the key.
+     * Creates an exception for a reused key.
      *
-     * @param key the key of the call
+     * @param key the idempotency key
      * @param commandId id of the call
      */
     public IdempotencyConflictException(String key, @Nullable CommandId commandId) {

@@ -13,21 +13,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash map for the large part of a replicated state: a snapshot takes hold of it at once, however many entries there
- * are. Any other map is copied at that moment, and writes wait for it: tens of milliseconds for a million entries.
+ * A hash map for large replicated state that a snapshot captures in constant time. Any other map is copied when a
+ * snapshot starts, which blocks writes for tens of milliseconds per million entries.
  *
- * <p>The content lies in a fixed number of small maps. {@link #freeze} copies none of them. While what it returned is
- * being read, a change copies the small map that it falls into, unless the reader was there first: a few hundred of a
- * million entries, once each.
+ * <p>The entries are spread over a fixed number of small maps, and {@link #freeze} copies none of them. While the
+ * frozen view is being read, the first change to a small map copies it, unless the reader has already passed it. With a
+ * million entries, each such copy has a few hundred.
  *
- * <p>Keys need {@code hashCode} and {@code equals} as for a {@link java.util.HashMap}; null is allowed. The order is
- * the same on every replica, also after a restore, as long as the hash codes of the keys are: those of strings and
- * numbers are, those of enums are not. A map of fewer than some ten thousand entries is better a {@code LinkedHashMap}.
+ * <p>Keys need {@code hashCode} and {@code equals} as for a {@link java.util.HashMap}; null is allowed. The iteration
+ * order is the same on every replica, also after a restore, provided that the keys' hash codes are. This holds for
+ * strings and numbers but not for enums. Below some ten thousand entries, prefer a {@code LinkedHashMap}.
  *
- * <p>To be changed by one thread at a time, as in a replicated bean or a {@link StateMachine}.
+ * <p>Only one thread at a time may modify the map, as is the case in a replicated bean or a {@link StateMachine}.
  *
  * @param <K> type of keys
- * @param <V> type of values; only immutable ones, records say, can be written while commands go on
+ * @param <V> type of values; only immutable values, such as records, can be saved while commands are applied
  */
 public final class LargeMap<K extends @Nullable Object, V extends @Nullable Object> extends AbstractMap<K, V> {
     /** Fixed, so that the order depends on nothing but the content and its history. */
@@ -42,7 +42,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     /** Weak, so that nobody has to say when it has been read: an entry that nobody will read need not be kept. */
     private WeakReference<@Nullable Moment<K, V>> moment = new WeakReference<>(null);
 
-    /** An empty map. */
+    /** Creates an empty map. */
     public LargeMap() {}
 
     @SuppressWarnings({"unchecked", "rawtypes"})
@@ -55,9 +55,9 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Takes hold of the content as it is now, without copying it.
+     * Captures the current content without copying it.
      *
-     * @return that content, which never changes, for one other thread at most; best read once and let go
+     * @return an immutable view for at most one other thread; read it once and then drop the reference
      */
     public Map<K, V> freeze() {
         Moment<K, V> before = moment.get();
@@ -139,7 +139,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         return keys;
     }
 
-    /** The keys; the parent would go through all of them to remove one. */
+    /** The key set; overridden because the inherited one scans all keys to remove one. */
     private final class Keys extends AbstractSet<K> {
         @Override
         public int size() {
@@ -185,7 +185,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** All entries, part by part. */
+    /** The entry set, which spans all parts. */
     private final class Entries extends AbstractSet<Entry<K, V>> {
         @Override
         public int size() {
@@ -214,7 +214,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** Goes through the parts, and says so before it changes one. */
+    /** An iterator over all parts that preserves a frozen part before modifying it. */
     private final class Walk implements Iterator<Entry<K, V>> {
         private final @Nullable Map<K, V>[] walked = parts;
         private int next;
@@ -259,7 +259,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** An entry that may be given another value. */
+    /** A map entry that supports {@code setValue}. */
     private final class Cell implements Entry<K, V> {
         private final int part;
         private final Entry<K, V> entry;
@@ -302,8 +302,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * The content of one moment. Each part is copied once, by whoever comes first: the thread that is about to change
-     * it, or the one that reads this. So no part is ever read here while it changes.
+     * A frozen view of the map. Each part is copied once, by the writer or the reader, whichever reaches it first, so a
+     * part is never read while it changes.
      */
     private static final class Moment<K extends @Nullable Object, V extends @Nullable Object>
             extends AbstractMap<K, V> {
@@ -366,7 +366,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** Reads a moment part by part. */
+    /** An iterator over a frozen view. */
     private static final class Reading<K extends @Nullable Object, V extends @Nullable Object>
             implements Iterator<Entry<K, V>> {
         private final Moment<K, V> moment;

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The state machines that a builder was given, as handlers; separate from it because all mistakes are told together.
+ * The state machines given to a builder, validated together and converted to command handlers.
  *
  * @param groups handler of each group by name
- * @param kinds makes the handler of a group that is created at run time, by kind
+ * @param kinds the handler factory for each kind of group created at run time
  */
 record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<CommandHandler>> kinds) {
     /** Taken by the node itself, for the list of groups that are created at run time. */
@@ -51,8 +51,8 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
             Map<String, CommandHandler> handlers,
             List<String> problems) {
         if (!name.matches(MusterNode.GROUP_NAME) || name.equals(RESERVED)) {
-            problems.add(
-                    "MUSTER-1015 group '" + name + "': name it " + MusterNode.GROUP_NAME + ", and not " + RESERVED);
+            problems.add("MUSTER-1015 group '" + name + "': the name must match " + MusterNode.GROUP_NAME
+                    + " and must not be " + RESERVED);
         }
         try {
             handlers.put(name, state instanceof StateMachine<?, ?> m ? factory.typed(m) : (CommandHandler) state);

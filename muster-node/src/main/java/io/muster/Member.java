@@ -3,16 +3,17 @@ package io.muster;
 import java.util.Set;
 
 /**
- * A node in the configuration of a group, as this node sees it.
+ * A member of a group's configuration, as seen by this node.
  *
  * @param id stable id of the node
- * @param address host and port that others dial, empty if it is not known here
- * @param role what it may do in the group
- * @param state what is known about its progress; only the leader knows more than whether a member can be reached
- * @param matchIndex highest index known to be on that member, 0 if not known
- * @param lag entries of the leader's log that it is not known to hold, -1 if this node does not lead
- * @param lastContactMillis age of the last sign of life, -1 if there was none, 0 for this node itself
- * @param labels what its {@code muster.node.labels} say, as this node has heard last; empty before they have met
+ * @param address the advertised host and port, or empty if this node does not know them
+ * @param role the member's role in the group
+ * @param state the replication state; nodes other than the leader know only whether a member is reachable
+ * @param matchIndex the highest index known to be replicated to the member, or 0 if unknown
+ * @param lag the number of the leader's entries that the member is not known to have, or -1 if this node is not the
+ *     leader
+ * @param lastContactMillis the time since the last contact; -1 if there was none, 0 for this node
+ * @param labels the member's {@code muster.node.labels} as last received; empty before the first contact
  */
 public record Member(
         String id,
@@ -23,29 +24,29 @@ public record Member(
         long lag,
         long lastContactMillis,
         Set<String> labels) {
-    /** What a member may do. */
+    /** The role of a member. */
     public enum Role {
-        /** It votes, and may lead unless it is configured not to. */
+        /** Votes, and can become leader unless configured otherwise. */
         VOTER,
-        /** It votes and holds the log, and keeps no state. */
+        /** Votes and stores the log, but keeps no state. */
         WITNESS,
-        /** It receives the log and does not vote. */
+        /** Receives the log but does not vote. */
         LEARNER,
-        /** It votes until the change that removes it has ended. */
+        /** Is being removed, and votes until that change completes. */
         LEAVING
     }
 
-    /** How a member keeps up. */
+    /** The replication state of a member. */
     public enum State {
         /** This node. */
         SELF,
-        /** In contact and close to the end of the leader's log. */
+        /** Reachable and close to the end of the leader's log. */
         SYNCED,
-        /** In contact, but behind. */
+        /** Reachable but behind. */
         LAGGING,
-        /** No sign of life for an election timeout. */
+        /** Silent for an election timeout. */
         UNREACHABLE,
-        /** This node does not lead and has no connection of its own to judge by. */
+        /** Unknown, because this node is not the leader and has no connection to the member. */
         UNKNOWN
     }
 
@@ -55,7 +56,7 @@ public record Member(
     }
 
     /**
-     * Whether it votes.
+     * Returns whether this member votes.
      *
      * @return false for a learner
      */

@@ -1,86 +1,81 @@
 package io.muster;
 
 /**
- * What shall become of a node. Changes that are given together take effect together.
+ * A membership change for one node. Changes submitted together take effect together.
  *
  * @param id id of the node
- * @param kind what shall become of it
- * @param address {@code host:port} that others dial; empty to leave it as it is
+ * @param kind the kind of change
+ * @param address the node's advertised {@code host:port}, or empty to keep the current address
  */
 public record MemberChange(String id, Kind kind, String address) {
-    /** What can become of a node. */
+    /** The kinds of membership change. */
     public enum Kind {
-        /** It becomes a member that receives the log, and votes by itself once it holds it; a member stays as it is. */
+        /** Adds a learner that is promoted to voter once it has caught up. An existing member is unchanged. */
         ADD,
-        /** It becomes a member that receives the log and does not vote; a member stays as it is. */
+        /** Adds a learner that is not promoted automatically. An existing member is unchanged. */
         ADD_LEARNER,
-        /** It votes; it must be a member that holds the log. */
+        /** Makes a member a voter. The member must have caught up. */
         PROMOTE,
-        /** It votes no more and still receives the log. */
+        /** Makes a voter a learner, which still receives the log. */
         DEMOTE,
-        /** It is a member no more. */
+        /** Removes a member. */
         REMOVE
     }
 
-    /** Checks the id, and that a new member can be found. */
+    /** Checks that the id is valid and that a new member has an address. */
     public MemberChange {
         if (!ConfigText.validId(id)) {
-            throw new IllegalArgumentException("'" + ConfigText.shown(id) + "' is no node id");
+            throw new IllegalArgumentException("'" + ConfigText.shown(id) + "' is not a valid node id");
         }
         if (!address.isEmpty()) {
             address = ConfigText.peer(address).address();
         } else if (kind == Kind.ADD || kind == Kind.ADD_LEARNER) {
-            throw new IllegalArgumentException("nobody could find a new member without an address: " + id);
+            throw new IllegalArgumentException("a new member needs an address: " + id);
         }
     }
 
     /**
-     * Takes a node in; it votes by itself as soon as it holds the log.
+     * {@return a change that adds a learner and promotes it to voter once it has caught up}
      *
      * @param id id of the node
-     * @param address {@code host:port} that others dial
-     * @return the change
+     * @param address the advertised {@code host:port} of the node
      */
     public static MemberChange add(String id, String address) {
         return new MemberChange(id, Kind.ADD, address);
     }
 
     /**
-     * Takes a node in that only receives the log.
+     * {@return a change that adds a learner without promoting it}
      *
      * @param id id of the node
-     * @param address {@code host:port} that others dial
-     * @return the change
+     * @param address the advertised {@code host:port} of the node
      */
     public static MemberChange addLearner(String id, String address) {
         return new MemberChange(id, Kind.ADD_LEARNER, address);
     }
 
     /**
-     * Gives a learner a vote.
+     * {@return a change that promotes a learner to voter}
      *
      * @param id id of the node
-     * @return the change
      */
     public static MemberChange promote(String id) {
         return new MemberChange(id, Kind.PROMOTE, "");
     }
 
     /**
-     * Takes its vote from a member.
+     * {@return a change that demotes a voter to learner}
      *
      * @param id id of the node
-     * @return the change
      */
     public static MemberChange demote(String id) {
         return new MemberChange(id, Kind.DEMOTE, "");
     }
 
     /**
-     * Lets go of a member.
+     * {@return a change that removes a member}
      *
      * @param id id of the node
-     * @return the change
      */
     public static MemberChange remove(String id) {
         return new MemberChange(id, Kind.REMOVE, "");

@@ -1,36 +1,36 @@
 package io.muster;
 
 /**
- * The members of the cluster, or its leader, were not changed as asked. DEFINITE: nothing has begun; only {@link
- * Reason#UNFINISHED} is UNKNOWN. Whether trying again helps depends on the {@link #reason}.
+ * Thrown when a membership change or leadership transfer fails. The outcome is definite and nothing was started, except
+ * for {@link Reason#UNFINISHED}. Whether a retry can succeed depends on the {@link #reason}.
  */
 public class MembershipException extends MusterException {
-    /** Code of this exception. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0601";
 
     private static final long serialVersionUID = 1L;
 
-    /** What stood in the way. */
+    /** Why the request failed. */
     public enum Reason {
-        /** Another change is under way, or the leader is new and does not know yet whether one is: try again soon. */
+        /** Another change is in progress, or a new leader does not yet know whether one is. Retry soon. */
         PENDING,
-        /** The node does not hold the log yet: wait, and look whether it can be reached. */
+        /** The node has not caught up. Wait, and check that it is reachable. */
         NOT_CAUGHT_UP,
-        /** Too few of the voters that would be left can be reached: bring them back first. */
+        /** Too few of the resulting voters are reachable. Restore them first. */
         NO_MAJORITY,
-        /** It makes no sense as it was asked: another question is needed. */
+        /** The request is invalid and must be changed. */
         IMPOSSIBLE,
-        /** It has begun, and had not ended at the deadline. It may still do so: the same call waits for it. */
+        /** The change started but did not finish in time. It may still finish; repeat the call to wait for it. */
         UNFINISHED
     }
 
     private final Reason reason;
 
     /**
-     * A refusal.
+     * Creates an exception for a failed request.
      *
-     * @param reason what stood in the way
-     * @param text in words
+     * @param reason why the request failed
+     * @param text a description of the failure
      */
     public MembershipException(Reason reason, String text) {
         super(
@@ -42,11 +42,7 @@ public class MembershipException extends MusterException {
         this.reason = reason;
     }
 
-    /**
-     * What stood in the way.
-     *
-     * @return the reason
-     */
+    /** {@return the reason why the request failed} */
     public Reason reason() {
         return reason;
     }

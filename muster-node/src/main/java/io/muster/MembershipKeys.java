@@ -2,14 +2,15 @@ package io.muster;
 
 import java.util.List;
 
-/** The keys of {@link ConfigKeys} that say how a node belongs to its cluster, and whether it leads. */
+/** The part of {@link ConfigKeys} that configures membership, the autopilot and leadership. */
 final class MembershipKeys {
     /** {@code muster.bootstrap.join}. */
     static final ConfigKeys.Key BOOTSTRAP_JOIN = choice(
             "muster.bootstrap.join",
             ConfigKeys.Default.of("auto"),
-            "`true`: join the cluster of `muster.peers`, never form one. `auto`: form the one that is named, but join"
-                    + " if nodes found by bare addresses or discovery have one already.",
+            "`true`: join the cluster of `muster.peers` and never form one. `auto`: form the"
+                    + " configured cluster, but join if nodes found by bare addresses or discovery already"
+                    + " have one.",
             "auto",
             "true");
 
@@ -17,8 +18,8 @@ final class MembershipKeys {
     static final ConfigKeys.Key ROLE = choice(
             "muster.role",
             ConfigKeys.Default.of("voter"),
-            "What a node becomes that joins: a `voter` as soon as it holds the log, or a `learner` for good."
-                    + " A `witness` votes, and keeps the log without the state.",
+            "Role of a joining node. A `voter` is promoted once it has caught up; a `learner` is"
+                    + " not. A `witness` votes and stores the log, but no state.",
             "voter",
             "learner",
             "witness");
@@ -27,7 +28,7 @@ final class MembershipKeys {
     static final ConfigKeys.Key READMIT = choice(
             "muster.autopilot.readmit",
             ConfigKeys.Default.of("true"),
-            "Whether the leader takes a member in again by itself that comes back without its data.",
+            "Whether the leader automatically readmits a member that returns without its data.",
             "true",
             "false");
 
@@ -35,8 +36,8 @@ final class MembershipKeys {
     static final ConfigKeys.Key REPAIR = choice(
             "muster.autopilot.repair",
             ConfigKeys.Default.of("true"),
-            "Whether this node, when its data are damaged, gets them from the others again by itself, as soon as a"
-                    + " majority runs without it. `false`: it does not start.",
+            "Whether this node automatically replaces damaged data from its peers once a majority"
+                    + " runs without it. With `false`, it does not start.",
             "true",
             "false");
 
@@ -48,8 +49,8 @@ final class MembershipKeys {
             366L * 24 * 3600 * 1000,
             List.of(),
             ConfigKeys.Default.computed("never"),
-            "How long the leader hears nothing of a member before it removes it for good. Longer than any repair: a"
-                    + " removed node comes back only with an empty directory.");
+            "How long a member may be silent before the leader removes it permanently. Choose"
+                    + " more than any repair takes: a removed node can return only with an empty data" + " directory.");
 
     /** {@code muster.autopilot.min-voters}. */
     static final ConfigKeys.Key MIN_VOTERS = new ConfigKeys.Key(
@@ -59,14 +60,14 @@ final class MembershipKeys {
             99,
             List.of(),
             ConfigKeys.Default.of("3"),
-            "So many voters stay when dead ones are removed: of three, a dead one goes when another has taken its"
-                    + " place.");
+            "Minimum voters kept when dead members are removed. With three voters, a dead one is"
+                    + " removed only after a replacement has joined.");
 
     /** {@code muster.leadership.preference}. */
     static final ConfigKeys.Key LEADERSHIP_PREFERENCE = choice(
             "muster.leadership.preference",
             ConfigKeys.Default.of("normal"),
-            "`reluctant`: leads only if nobody else does. `observer` or `never`: votes and never leads.",
+            "`reluctant`: leads only if no other node does. `observer` or `never`: votes but" + " never leads.",
             "normal",
             "reluctant",
             "never",
@@ -80,8 +81,8 @@ final class MembershipKeys {
             1000,
             List.of(),
             ConfigKeys.Default.of("0"),
-            "Which of several normal nodes shall lead: one with a higher priority takes over once it has been in"
-                    + " contact and level for five election timeouts.");
+            "Leader priority among `normal` nodes. A node with a higher priority takes over after"
+                    + " it has been reachable and caught up for five election timeouts.");
 
     /** {@code muster.leadership.factor}. */
     static final ConfigKeys.Key LEADERSHIP_FACTOR = new ConfigKeys.Key(
@@ -91,13 +92,13 @@ final class MembershipKeys {
             100,
             List.of(),
             ConfigKeys.Default.of("3"),
-            "How many times longer than others a reluctant node waits before it asks for votes.");
+            "Factor by which a `reluctant` node waits longer than others before it campaigns.");
 
     /** {@code muster.leadership.transfer-on-stop}. */
     static final ConfigKeys.Key LEADERSHIP_TRANSFER = choice(
             "muster.leadership.transfer-on-stop",
             ConfigKeys.Default.of("true"),
-            "Whether a stop in order hands the leadership over first, so that nobody waits for an election.",
+            "Whether a graceful shutdown first transfers leadership, which avoids waiting for an" + " election.",
             "true",
             "false");
 

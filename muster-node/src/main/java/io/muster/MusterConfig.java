@@ -12,24 +12,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that can be configured, checked as a whole and grouped by who uses it. Made by {@link #read}, from any
- * source of text; the keys, their defaults and their meaning stand in {@link ConfigKeys}.
+ * The validated configuration of a node, grouped by subsystem. {@link #read} creates it from any source of text values.
+ * {@link ConfigKeys} lists the keys with their defaults and descriptions.
  *
- * @param preset where the values that are not set come from
- * @param node who this node is
- * @param peers whom it forms a cluster with
- * @param membership how it becomes a member, and stays one
- * @param leadership whether it shall lead
+ * @param preset the source of defaults for unset keys
+ * @param node the identity and address of this node
+ * @param peers the initial voters and discovery
+ * @param membership joining and automatic membership management
+ * @param leadership the leadership preference
  * @param timing heartbeats and elections
- * @param replication window of each follower
+ * @param replication flow control per follower
  * @param storage where and how the log is kept
- * @param snapshots when the state is written out, and the log cut behind it
- * @param limits bounds on sizes and queues
+ * @param snapshots when snapshots are taken and the log is compacted
+ * @param limits limits on sizes and queues
  * @param calls defaults of writes and reads
- * @param sessions how long repetitions are recognised
- * @param health when the probes are up
- * @param shutdownTimeout bound on a stop in order
- * @param beans values of {@code muster.bean.*} by full key, for the binding that knows the beans
+ * @param sessions deduplication of retries
+ * @param health readiness and liveness criteria
+ * @param shutdownTimeout the time limit of a graceful shutdown
+ * @param beans the {@code muster.bean.*} values by full key, interpreted by the CDI extension
  */
 public record MusterConfig(
         Preset preset,
@@ -48,41 +48,39 @@ public record MusterConfig(
         Duration shutdownTimeout,
         Map<String, String> beans) {
 
-    /** Copies the bean values in order of their keys. */
+    /** Copies the bean values, sorted by key. */
     public MusterConfig {
         beans = Collections.unmodifiableMap(new TreeMap<>(beans));
     }
 
     /**
-     * Reads and checks everything, and reports all problems at once.
+     * Reads and validates the configuration, reporting all problems at once.
      *
-     * @param source value of a key, null if it is not set
-     * @param names all names that the source knows, to find keys that nobody reads; other names than {@code muster.*}
-     * are
-     *     ignored
-     * @return the configuration, or why there is none
+     * @param source returns the value of a key, or null if it is not set
+     * @param names all names in the source, used to detect unknown keys; names outside {@code muster.*} are ignored
+     * @return the configuration or its errors, and any warnings
      */
     public static Reading read(Function<String, @Nullable String> source, Collection<String> names) {
         return new ConfigReader(source, names).read();
     }
 
     /**
-     * Reads a duration in the forms that keys have, so that annotations take the same ones.
+     * Parses a duration in the syntax of configuration values, which annotations share.
      *
      * @param text such as {@code 300ms}, {@code 2s} or {@code PT0.3S}
      * @return the duration
-     * @throws IllegalArgumentException with the forms that are right
+     * @throws IllegalArgumentException if the text is not a duration; the message lists the accepted formats
      */
     public static Duration duration(String text) {
         return ConfigText.duration(text);
     }
 
     /**
-     * What reading gave.
+     * The result of reading a configuration.
      *
      * @param config the configuration, empty if there are errors
-     * @param errors what stops the start, in order of code and key
-     * @param warnings what only deserves a line in the log
+     * @param errors the problems that prevent startup, ordered by code and key
+     * @param warnings the problems that are only logged
      */
     public record Reading(Optional<MusterConfig> config, List<Problem> errors, List<Problem> warnings) {
         /** Copies the lists. */
@@ -92,10 +90,9 @@ public record MusterConfig(
         }
 
         /**
-         * The configuration.
+         * {@return the configuration, never null}
          *
-         * @return never null
-         * @throws DeploymentRejectedException if there are errors, with all of them
+         * @throws DeploymentRejectedException if there are errors; it lists all of them
          */
         public MusterConfig orThrow() {
             return config.orElseThrow(() -> new DeploymentRejectedException(
@@ -104,11 +101,11 @@ public record MusterConfig(
     }
 
     /**
-     * One mistake in the configuration.
+     * A problem in the configuration.
      *
      * @param code such as {@code MUSTER-1502}
-     * @param key the key that is wrong
-     * @param text what is wrong and what to do
+     * @param key the affected key
+     * @param text the problem and its remedy
      */
     public record Problem(String code, String key, String text) {
         @Override
@@ -118,14 +115,14 @@ public record MusterConfig(
     }
 
     /**
-     * Who this node is.
+     * The identity and address of this node.
      *
-     * @param id stable identity, never an address
+     * @param id the stable identity of the node, not an address
      * @param host address to bind
      * @param port cluster port to bind, 0 for any free one
-     * @param advertise {@code host:port} that others dial; names are resolved again at every reconnect
+     * @param advertise the {@code host:port} that other nodes connect to; names are resolved on every reconnect
      * @param clusterName checked in the handshake
-     * @param labels words that say what this node is, shown to all members
+     * @param labels the labels of this node, visible to all members
      */
     public record Node(String id, String host, int port, String advertise, String clusterName, List<String> labels) {
         /** Copies the labels. */
@@ -135,13 +132,13 @@ public record MusterConfig(
     }
 
     /**
-     * Whom this node forms a cluster with. Addresses only help to find each other: the quorum comes from the committed
-     * configuration, and this is its first value only.
+     * The initial voters and discovery settings. Addresses only let nodes find each other. The quorum is defined by the
+     * committed configuration, for which these settings supply only the initial value.
      *
-     * @param list peers as configured, this node included if it is named there; empty for a single node
-     * @param discoveryDns name whose addresses are peers, null for none
-     * @param discoveryFile file with addresses of peers, null for none
-     * @param pollInterval time between two look-ups
+     * @param list the configured peers, including this node if it is listed; empty for a single node
+     * @param discoveryDns the DNS name that resolves to the peers, or null
+     * @param discoveryFile the file with peer addresses, or null
+     * @param pollInterval the time between discovery lookups
      * @param bootstrapExpect number of nodes to wait for before a cluster is formed, this node included; 0 if not known
      */
     public record Peers(
@@ -156,7 +153,7 @@ public record MusterConfig(
         }
 
         /**
-         * Tells whether this node is alone by configuration.
+         * Returns whether this node is configured as a single node.
          *
          * @return true without peers and without discovery
          */
@@ -165,9 +162,9 @@ public record MusterConfig(
         }
 
         /**
-         * Tells whether more addresses are looked for than those that are configured.
+         * Returns whether discovery is enabled.
          *
-         * @return true with a name or a file
+         * @return true if a DNS name or a file is configured
          */
         public boolean discovered() {
             return discoveryDns != null || discoveryFile != null;
@@ -175,17 +172,17 @@ public record MusterConfig(
     }
 
     /**
-     * One configured peer.
+     * A configured peer.
      *
-     * @param id id of the node, null if only its address is given and the handshake will tell
+     * @param id the node id, or null if only the address is configured and the handshake supplies the id
      * @param host name or address, resolved again at every reconnect
      * @param port cluster port
      */
     public record Peer(@Nullable String id, String host, int port) {
         /**
-         * What to dial.
+         * Returns the address to connect to.
          *
-         * @return {@code host:port}, an IPv6 address in brackets
+         * @return {@code host:port}, with an IPv6 address in brackets
          */
         public String address() {
             return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
@@ -193,48 +190,48 @@ public record MusterConfig(
     }
 
     /**
-     * How this node becomes a member, and what is done for members without anybody's help.
+     * How this node joins a cluster, and how membership is managed automatically.
      *
-     * @param join true to join a cluster that exists and never to form one
-     * @param votes whether it votes once it holds the log; false for a learner
-     * @param witness whether it keeps the log without the state; then its preference is {@link Preference#OBSERVER}
-     * @param autopilot what is done by itself
+     * @param join true to join an existing cluster and never form one
+     * @param votes whether the node becomes a voter once it has caught up; false for a learner
+     * @param witness whether the node stores the log but no state; its preference is then {@link Preference#OBSERVER}
+     * @param autopilot the automatic actions
      */
     public record Membership(boolean join, boolean votes, boolean witness, Autopilot autopilot) {}
 
     /**
-     * What a node does for members without being asked.
+     * The membership actions that a node takes automatically.
      *
-     * @param readmit whether it takes members in again, while it leads, that have lost their data
-     * @param repair whether it gets its own data from the others again if they are damaged
-     * @param deadAfter silence of a member after which it removes that, while it leads; zero for never
-     * @param minVoters so many voters stay then
+     * @param readmit whether, as leader, it readmits members that have lost their data
+     * @param repair whether it replaces its own damaged data from its peers
+     * @param deadAfter how long a member may be silent before this node, as leader, removes it; zero for never
+     * @param minVoters the minimum number of voters kept by such removals
      */
     public record Autopilot(boolean readmit, boolean repair, Duration deadAfter, int minVoters) {}
 
-    /** How much a node wants to lead. */
+    /** A node's preference for becoming leader. */
     public enum Preference {
-        /** As much as others. */
+        /** Campaigns like any other node. */
         NORMAL,
-        /** Only if nobody else does. */
+        /** Leads only if no other node does. */
         RELUCTANT,
-        /** Never; it votes. */
+        /** Votes but never leads. */
         OBSERVER
     }
 
     /**
-     * Whether this node shall lead.
+     * The leadership settings of this node.
      *
-     * @param preference how much it wants to
-     * @param priority which of several normal nodes shall lead: the one with the highest
-     * @param factor how many times longer than others a reluctant node waits before it asks for votes
-     * @param transferOnStop whether a stop in order hands over first
+     * @param preference the preference for becoming leader
+     * @param priority the priority among normal nodes; the highest is preferred
+     * @param factor the factor by which a reluctant node waits longer than others before it campaigns
+     * @param transferOnStop whether a graceful shutdown first transfers leadership
      */
     public record Leadership(Preference preference, int priority, int factor, boolean transferOnStop) {
         /**
-         * How many times longer than others this node waits before it asks for votes.
+         * Returns the factor by which this node waits longer than others before it campaigns.
          *
-         * @return 1 for a normal node, 0 for one that never asks
+         * @return 1 for a normal node, 0 for a node that never campaigns
          */
         public int patience() {
             return switch (preference) {
@@ -245,9 +242,9 @@ public record MusterConfig(
         }
 
         /**
-         * How much this node wants to lead; a leader hands over to whoever wants it more.
+         * Returns this node's rank as a leader. A leader transfers leadership to a node with a higher rank.
          *
-         * @return 0 for a node that never leads, 1 for a reluctant one, 2 and its priority for a normal one
+         * @return 0 for a node that never leads, 1 for a reluctant node, 2 plus the priority for a normal node
          */
         public int eagerness() {
             return switch (preference) {
@@ -259,40 +256,40 @@ public record MusterConfig(
     }
 
     /**
-     * Heartbeats and elections.
+     * The timing of heartbeats and elections.
      *
      * @param heartbeatInterval time between two heartbeats of a leader
-     * @param electionTimeout T: silence of the leader before a follower asks for votes
-     * @param electionJitter each round draws its timeout from [T, T (1 + jitter)]
-     * @param clockDrift how far two clocks may drift apart while a leader reads by a lease
+     * @param electionTimeout T: how long a follower waits for the leader before it campaigns
+     * @param electionJitter each round picks a random timeout in [T, T (1 + jitter)]
+     * @param clockDrift the maximum drift between two clocks during a leader's lease
      */
     public record Timing(
             Duration heartbeatInterval, Duration electionTimeout, double electionJitter, Duration clockDrift) {}
 
     /**
-     * Window of each follower.
+     * The flow-control window of each follower.
      *
-     * @param maxInflight appends on the way
-     * @param maxBytes bytes on the way
+     * @param maxInflight the maximum number of appends in flight
+     * @param maxBytes the maximum number of bytes in flight
      */
     public record Replication(int maxInflight, long maxBytes) {}
 
     /** When an append counts as durable. */
     public enum Fsync {
-        /** After one force for all appends that wait. */
+        /** After an fsync, which all pending appends share. */
         GROUP,
-        /** When the operating system has it: a power cut may lose acknowledged writes. */
+        /** Once written to the operating system. A power failure may lose acknowledged writes. */
         OS
     }
 
     /**
-     * Where and how the log is kept.
+     * Where and how the log is stored.
      *
      * @param dataDirectory directory of this node, null to keep everything in memory
      * @param fsync when an append counts as durable
      * @param segmentSize bytes of one log file, fixed at the first start
-     * @param lowWatermark percentage of the disk that is free at least, else the node warns; 0 for never
-     * @param retired names of groups that are gone for good, whose data a start deletes
+     * @param lowWatermark the percentage of free disk space below which the node warns; 0 disables the warning
+     * @param retired the names of permanently removed groups, whose data is deleted at startup
      */
     public record Storage(
             @Nullable Path dataDirectory, Fsync fsync, long segmentSize, int lowWatermark, List<String> retired) {
@@ -303,28 +300,28 @@ public record MusterConfig(
     }
 
     /**
-     * When the state is written out, whichever comes first, and what becomes of the log then.
+     * Snapshot and compaction settings. A snapshot is taken when any of the first four thresholds is reached.
      *
-     * @param entries so many entries since the last snapshot
-     * @param bytes so many bytes of them
-     * @param logRatio so many times the size of the last snapshot
-     * @param interval so much time, if there is anything new
-     * @param retain entries that stay in the log all the same, for followers that are a little behind
-     * @param throttle bytes a second that a node fetches of a snapshot of another one
+     * @param entries the number of entries since the last snapshot
+     * @param bytes the size of those entries
+     * @param logRatio the size of those entries as a multiple of the size of the last snapshot
+     * @param interval the time since the last snapshot, if there are new entries
+     * @param retain the number of entries kept after compaction for followers that lag slightly
+     * @param throttle the maximum bytes per second at which a node fetches a snapshot
      */
     public record Snapshots(long entries, long bytes, int logRatio, Duration interval, long retain, long throttle) {}
 
     /**
-     * Bounds on sizes and queues.
+     * Limits on sizes and queues.
      *
      * @param commandSize largest encoded command
      * @param frameSize largest frame on the wire
-     * @param inflightBytes bytes of all commands that wait on this node
-     * @param queue commands that wait on this node
-     * @param waits whether callers who block wait for room when one of these two is full; else they are refused
-     * @param groups groups that may exist of those that are created at run time
-     * @param connections connections that this node accepts
-     * @param handshakeTimeout time that a new connection has to say who it is
+     * @param inflightBytes the maximum total size of the commands pending on this node
+     * @param queue the maximum number of commands pending on this node
+     * @param waits whether blocking calls wait when one of these two limits is reached, instead of being rejected
+     * @param groups the maximum number of groups created at run time
+     * @param connections the maximum number of inbound connections
+     * @param handshakeTimeout the time in which a new connection must complete the handshake
      */
     public record Limits(
             int commandSize,
@@ -337,51 +334,51 @@ public record MusterConfig(
             Duration handshakeTimeout) {}
 
     /**
-     * Defaults of writes and reads.
+     * Defaults for writes and reads.
      *
-     * @param writeTimeout deadline of a write that names none
-     * @param readTimeout deadline of a read that names none
-     * @param readDefault level of reads that name none
+     * @param writeTimeout the default timeout of a write
+     * @param readTimeout the default timeout of a read
+     * @param readDefault the default consistency level
      */
     public record Calls(Duration writeTimeout, Duration readTimeout, Consistency readDefault) {}
 
     /**
-     * How long repetitions are recognised, in log time. Written into the log with each use, so that all replicas agree
-     * also while nodes are configured differently.
+     * How long retries are deduplicated, in log time. The values are written to the log with each use, so replicas
+     * agree even if their configurations differ.
      *
-     * @param timeout idle time after which a client session may go
+     * @param timeout the idle time after which a client session may expire
      * @param idempotencyWindow how long the result of an idempotency key is kept
-     * @param idempotencyMax keys kept at most, the oldest go first
-     * @param http how the session of a client travels with REST requests and answers
+     * @param idempotencyMax the maximum number of keys kept; the oldest are evicted first
+     * @param http how REST requests and responses carry the client session
      */
     public record Sessions(Duration timeout, Duration idempotencyWindow, int idempotencyMax, SessionText http) {}
 
-    /** Where the text of a {@link io.muster.read.ClientSession} stands in a REST request and its answer. */
+    /** How REST requests and responses carry a {@link io.muster.read.ClientSession}. */
     public enum SessionText {
         /** In the header {@code Muster-Session}. */
         HEADER,
-        /** In a cookie of that name. */
+        /** In the cookie {@code Muster-Session}. */
         COOKIE,
-        /** Nowhere: each request is a session of its own. */
+        /** Not at all: each request has its own session. */
         OFF
     }
 
-    /** What readiness demands; each level includes the ones before it. */
+    /** The readiness criteria. Each level includes the previous ones. */
     public enum Readiness {
-        /** Started, in the committed configuration, neither halted nor stopping. */
+        /** The node has started, is in the committed configuration, and is neither halted nor stopping. */
         MEMBER,
-        /** And a leader with a quorum was heard within 1.5 election timeouts. */
+        /** The node has also heard from a leader with a quorum within 1.5 election timeouts. */
         QUORUM,
-        /** And the applied state is level with the leader's commits, but for {@code max-lag}. */
+        /** The applied state has also caught up with the leader's commit index, within {@code max-lag}. */
         CAUGHT_UP
     }
 
     /**
-     * When the probes are up.
+     * The criteria of the health probes.
      *
-     * @param readiness what readiness demands
-     * @param maxLag how long the applied state may be behind the leader's commits
-     * @param stuckAfter time without a turn of loop, log or applier after which liveness is down
+     * @param readiness the readiness criteria
+     * @param maxLag how long the applied state may lag behind the leader's commit index
+     * @param stuckAfter how long the event loop, log or applier may make no progress before liveness fails
      */
     public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {}
 }

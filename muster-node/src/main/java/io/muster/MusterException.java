@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that Muster could not answer, or a start that it refused. Open for subclasses: each later module adds its
- * own, in its range of codes.
+ * The base class of exceptions for failed calls and rejected startups. Other modules may add subclasses, each in its
+ * own range of error codes.
  *
- * <p>Decide by data, not by prose: {@link #outcome()} says whether the command may have been applied, {@link
- * #retryable()} whether it makes sense to repeat the call. A retry after an unknown outcome must carry the same {@link
- * #commandId()} or idempotency key; then it is applied at most once.
+ * <p>Base decisions on the accessors, not on the message: {@link #outcome()} tells whether the command may have been
+ * applied, and {@link #retryable()} whether a retry can succeed. A retry after an unknown outcome must use the same
+ * {@link #commandId()} or idempotency key; the command is then applied at most once.
  */
 public class MusterException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -21,13 +21,13 @@ public class MusterException extends RuntimeException {
     private final @Nullable CommandId commandId;
 
     /**
-     * Makes an exception whose message starts with its code.
+     * Creates an exception whose message starts with its error code.
      *
-     * @param code such as {@code MUSTER-0102}, unique for the meaning
-     * @param outcome what is known about the command
+     * @param code the unique error code, such as {@code MUSTER-0102}
+     * @param outcome whether the command may have been applied
      * @param retryable whether a retry can succeed, here or on another node
      * @param text what happened, where, and what to do
-     * @param commandId id of the logical call, null for reads and starts
+     * @param commandId the id of the logical call, or null for reads and startup failures
      */
     protected MusterException(
             String code, Outcome outcome, boolean retryable, String text, @Nullable CommandId commandId) {
@@ -39,7 +39,7 @@ public class MusterException extends RuntimeException {
     }
 
     /**
-     * The code, what happened, where, and what to do.
+     * Returns the error code, followed by what happened, where, and what to do.
      *
      * @return never null
      */
@@ -48,26 +48,18 @@ public class MusterException extends RuntimeException {
         return String.valueOf(super.getMessage());
     }
 
-    /**
-     * The number of this failure in the book's page of errors.
-     *
-     * @return such as {@code MUSTER-0102}
-     */
+    /** {@return the error code, such as {@code MUSTER-0102}, as listed in the error reference} */
     public String code() {
         return code;
     }
 
-    /**
-     * What is known about the command.
-     *
-     * @return definite or unknown
-     */
+    /** {@return the outcome, which tells whether the command may have been applied} */
     public Outcome outcome() {
         return outcome;
     }
 
     /**
-     * Whether repeating the same call, with the same command id or key, can succeed later or on another node.
+     * Returns whether a retry with the same command id or idempotency key can succeed later or on another node.
      *
      * @return false if a retry fails in the same way
      */
@@ -76,28 +68,20 @@ public class MusterException extends RuntimeException {
     }
 
     /**
-     * Id of the logical call.
+     * Returns the id of the logical call.
      *
-     * @return empty for reads, for starts, and if the call was refused before it had an id
+     * @return the id; empty for reads, startup failures and calls rejected before they had an id
      */
     public Optional<CommandId> commandId() {
         return Optional.ofNullable(commandId);
     }
 
-    /**
-     * Position in the log that the failure is about.
-     *
-     * @return 0 if there is none
-     */
+    /** {@return the log index that the failure concerns, or 0 if there is none} */
     public long index() {
         return 0;
     }
 
-    /**
-     * How long to wait before a retry.
-     *
-     * @return empty if nothing is known about it
-     */
+    /** {@return the time to wait before a retry, or empty if unknown} */
     public Optional<Duration> retryAfter() {
         return Optional.empty();
     }

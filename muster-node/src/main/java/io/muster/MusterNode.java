@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One member of a cluster, running in this process. Everything that annotations and configuration keys offer exists
- * here too:
+ * A cluster member running in this process. This class offers everything that the annotations and configuration keys
+ * do:
  *
  * <pre>{@code
  * try (MusterNode node = MusterNode.builder()
@@ -33,14 +33,14 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Starting does not wait for a leader; {@link #awaitLeader} does. A node without a state machine elects a leader and
- * nothing else. Safe for many threads.
+ * <p>Starting a node does not wait for a leader; use {@link #awaitLeader} for that. A node without a state machine only
+ * takes part in leader election. This class is thread-safe.
  */
 public final class MusterNode implements AutoCloseable {
-    /** Name of the group that is meant where none is named. */
+    /** The name of the group used when none is specified. */
     public static final String DEFAULT_GROUP = "default";
 
-    /** What names of groups look like. */
+    /** The regular expression that group names must match. */
     public static final String GROUP_NAME = "[a-z][a-z0-9-]{0,62}";
 
     private static final Logger LOG = System.getLogger("io.muster");
@@ -51,22 +51,18 @@ public final class MusterNode implements AutoCloseable {
         this.running = running;
     }
 
-    /**
-     * Starts to describe a node.
-     *
-     * @return a builder with nothing set
-     */
+    /** {@return a new builder with nothing set} */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * Starts a node from a configuration that was read already.
+     * Starts a node from an existing configuration.
      *
-     * @param config checked configuration
-     * @param groups handler of each group by name; empty for leadership only
+     * @param config the validated configuration
+     * @param groups the handler of each group, by name; empty for leader election only
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
-     * @param storage where it keeps its data
+     * @param storage the storage of the node
      * @return the running node
      * @throws MusterException if the node cannot start
      */
@@ -93,52 +89,46 @@ public final class MusterNode implements AutoCloseable {
     static void warnIfUnsavable(String group, CommandHandler handler) {
         String reason = handler.unsavable();
         if (reason != null) {
-            String text = "group {0} can never be saved, so its log grows for ever and is applied from its beginning at"
-                    + " each start: {1}";
+            String text = "group {0} cannot be snapshotted, so its log grows without bound and is replayed in"
+                    + " full at every start: {1}";
             LOG.log(Level.WARNING, text, group, reason);
         }
     }
 
-    /**
-     * Id of this node.
-     *
-     * @return the id in force
-     */
+    /** {@return the id of this node} */
     public String id() {
         return running.id();
     }
 
     /**
-     * Names of the groups of this node.
-     *
-     * @return in the order in which they were given, then those that were created at run time
+     * {@return the names of this node's groups: the static groups in registration order, then those created at run
+     * time}
      */
     public List<String> groups() {
         return running.groups();
     }
 
     /**
-     * One group.
+     * {@return the group with the given name, for writes and reads}
      *
-     * @param name its name
-     * @return the group, for writes and reads
+     * @param name the group name
      * @throws IllegalArgumentException if this node has no such group
-     * @throws GroupException the same where groups can be created at run time, see {@link Builder#kind}
+     * @throws GroupException instead, if groups can be created at run time; see {@link Builder#kind}
      */
     public Group group(String name) {
         return running.group(name);
     }
 
-    /** What this node knows about its first group now, as {@link #status(String)}. */
+    /** Returns the local status of the first group; see {@link #status(String)}. */
     public ClusterStatus status() {
         return running.status(firstGroup());
     }
 
     /**
-     * What this node knows about a group now. Its {@link ClusterStatus#digest()} may cost reading the whole state.
+     * Returns the local status of a group. Computing its {@link ClusterStatus#digest()} may read the whole state.
      *
-     * @param group its name
-     * @return a snapshot, taken without waiting
+     * @param group the group name
+     * @return the current status, without waiting for other nodes
      * @throws IllegalArgumentException if this node has no such group
      */
     public ClusterStatus status(String group) {
@@ -146,59 +136,57 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
-     * The same as {@link #status(String)} without the digest, which is 0: for probes, and for whoever asks often.
+     * Returns the same status as {@link #status(String)}, but with a digest of 0. Use it for probes and frequent
+     * polling.
      *
-     * @param group its name
-     * @return a snapshot, which costs the same however large the state is
+     * @param group the group name
+     * @return the current status, at a cost independent of the size of the state
      */
     public ClusterStatus glance(String group) {
         return running.glance(group);
     }
 
     /**
-     * Tells whether this node leads its first group now. True only within confirmed quorum contact: a leader that lost
-     * its majority says false within one election timeout.
+     * Returns whether this node is the leader of its first group. This requires recent confirmed contact with a quorum:
+     * a leader that has lost its majority returns false within one election timeout.
      *
-     * @return true if this node leads
+     * @return true if this node is the leader
      */
     public boolean isLeader() {
         return isLeader(firstGroup());
     }
 
     /**
-     * Tells whether this node leads a group now, as {@link #isLeader()}.
+     * Returns whether this node is the leader of a group; see {@link #isLeader()}.
      *
-     * @param group its name
-     * @return true if this node leads
+     * @param group the group name
+     * @return true if this node is the leader
      */
     public boolean isLeader(String group) {
         return running.leadingTerm(group) > 0;
     }
 
     /**
-     * A number that grows with every leader of a group. Hand it to what you write to outside the log, and let that
-     * refuse smaller numbers: only so is a leader that does not know yet that it was replaced kept from doing harm.
+     * Returns a token that increases with every new leader of a group. Send it with writes to external systems, and
+     * have them reject smaller tokens. This is the only protection against a leader that does not yet know it was
+     * replaced.
      *
      * @param group name of the group
-     * @return the token, 0 if this node does not lead
+     * @return the token, or 0 if this node is not the leader
      */
     public long fencingToken(String group) {
         return running.leadingTerm(group);
     }
 
-    /**
-     * Who leads the first group, as far as this node knows.
-     *
-     * @return id of the leader, empty if none is known
-     */
+    /** {@return the id of the first group's leader, or empty if this node knows none} */
     public Optional<String> leader() {
         return Optional.ofNullable(glance(firstGroup()).leaderId());
     }
 
     /**
-     * Waits until a leader of the first group is known here.
+     * Waits until this node knows a leader of the first group.
      *
-     * @param timeout deadline
+     * @param timeout the maximum time to wait
      * @return id of the leader
      * @throws NoQuorumException if none is known at the deadline, with the reason
      * @throws NotReadyException if the node stops meanwhile
@@ -208,10 +196,10 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
-     * Waits until a leader of a group is known here.
+     * Waits until this node knows a leader of a group.
      *
      * @param group name of the group
-     * @param timeout deadline
+     * @param timeout the maximum time to wait
      * @return id of the leader
      * @throws NoQuorumException if none is known at the deadline, with the reason
      * @throws NotReadyException if the node stops meanwhile
@@ -220,58 +208,50 @@ public final class MusterNode implements AutoCloseable {
         return running.awaitLeader(group, timeout);
     }
 
-    /**
-     * What can be waited for in the first group without blocking: a leader, a member, an index.
-     *
-     * @return for any number of questions
-     */
+    /** {@return futures for conditions of the first group, such as a leader, a member or an index} */
     public Conditions when() {
         return running.when(firstGroup());
     }
 
     /**
-     * What can be waited for in a group, as {@link #when()}.
+     * {@return futures for conditions of a group, like {@link #when()}}
      *
-     * @param group its name
-     * @return for any number of questions
+     * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     public Conditions when(String group) {
         return running.when(group);
     }
 
-    /**
-     * Changes who the members of the cluster are, who leads, and which groups there are.
-     *
-     * @return for any number of calls, until this node stops
-     */
+    /** {@return the interface for changing members, leaders and groups, which is usable until this node stops} */
     public Administration administration() {
         return running.administration();
     }
 
     /**
-     * Delivers events of all groups from now on, in order, off the loop; to the first listener also those since the
-     * start, at most 1024.
+     * Registers a listener for the events of all groups. Events are delivered in order, outside the event loop. The
+     * first listener also receives up to 1024 events that occurred since startup.
      *
-     * @param listener called by one thread at a time; what it throws is logged
-     * @return ends the delivery
+     * @param listener called by one thread at a time; exceptions from it are logged
+     * @return a handle that unregisters the listener when closed
      */
     public AutoCloseable listen(Consumer<ClusterEvent> listener) {
         return running.listen(listener);
     }
 
     /**
-     * Counters and gauges of this node, by the names that the metrics endpoint uses, labels included where a name has
-     * them: {@code muster_write_total{outcome="ok"}}.
+     * Returns this node's counters and gauges under the names that the metrics endpoint uses, including any labels,
+     * such as {@code muster_write_total{outcome="ok"}}.
      *
-     * @return a snapshot, taken without waiting; iterates in the order of the names
+     * @return the current values, sorted by name; the call does not block
      */
     public SortedMap<String, Long> metrics() {
         return running.metrics();
     }
 
     /**
-     * Refuses new calls, drains, forces the log and closes, within the shutdown timeout. Does nothing the second time.
+     * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes
+     * it. Further calls have no effect.
      */
     @Override
     public void close() {
@@ -282,7 +262,7 @@ public final class MusterNode implements AutoCloseable {
         return running.groups().get(0);
     }
 
-    /** Describes a node. Every setter is a key of the configuration; {@link #start()} checks all of them together. */
+    /** A builder for a node. The setters correspond to configuration keys; {@link #start()} validates them together. */
     public static final class Builder {
         private final Map<String, String> properties = new TreeMap<>();
         private final Map<String, Object> groups = new LinkedHashMap<>();
@@ -293,20 +273,20 @@ public final class MusterNode implements AutoCloseable {
         private Builder() {}
 
         /**
-         * Chooses where values come from that are not set.
+         * Sets the preset that supplies the defaults of unset keys.
          *
-         * @param preset production if not called
-         * @return this
+         * @param preset the preset; production by default
+         * @return this builder
          */
         public Builder preset(Preset preset) {
             return property(ConfigKeys.PRESET.name(), preset.name().toLowerCase(Locale.ROOT));
         }
 
         /**
-         * Names this node.
+         * Sets the node id.
          *
-         * @param id stable identity, never an address
-         * @return this
+         * @param id the stable identity of the node, not an address
+         * @return this builder
          */
         public Builder nodeId(String id) {
             return property(ConfigKeys.NODE_ID.name(), id);
@@ -316,7 +296,7 @@ public final class MusterNode implements AutoCloseable {
          * Sets the address to bind.
          *
          * @param host name or address
-         * @return this
+         * @return this builder
          */
         public Builder host(String host) {
             return property(ConfigKeys.NODE_HOST.name(), host);
@@ -326,66 +306,66 @@ public final class MusterNode implements AutoCloseable {
          * Sets the cluster port to bind.
          *
          * @param port 0 for any free one
-         * @return this
+         * @return this builder
          */
         public Builder port(int port) {
             return property(ConfigKeys.NODE_PORT.name(), Integer.toString(port));
         }
 
         /**
-         * Sets what others dial.
+         * Sets the address that other nodes connect to.
          *
          * @param address {@code host:port}
-         * @return this
+         * @return this builder
          */
         public Builder advertise(String address) {
             return property(ConfigKeys.NODE_ADVERTISE.name(), address);
         }
 
         /**
-         * Names the cluster.
+         * Sets the cluster name.
          *
          * @param name the same on all nodes
-         * @return this
+         * @return this builder
          */
         public Builder clusterName(String name) {
             return property(ConfigKeys.CLUSTER_NAME.name(), name);
         }
 
         /**
-         * Names the nodes of the first configuration.
+         * Sets the initial voters.
          *
          * @param peers such as {@code n1=h1:9993,n2=h2:9993,n3=h3:9993}
-         * @return this
+         * @return this builder
          */
         public Builder peers(String peers) {
             return property(ConfigKeys.PEERS.name(), peers);
         }
 
         /**
-         * Sets where this node keeps its log.
+         * Sets the data directory.
          *
-         * @param directory made if it does not exist, locked while the node runs
-         * @return this
+         * @param directory the directory; created if missing, and locked while the node runs
+         * @return this builder
          */
         public Builder dataDirectory(Path directory) {
             return property(StorageKeys.DATA_DIR.name(), directory.toString());
         }
 
         /**
-         * Keeps everything in memory: the node forgets all when it stops.
+         * Keeps all data in memory, so that it is lost when the node stops.
          *
-         * @return this
+         * @return this builder
          */
         public Builder memory() {
             return property(StorageKeys.DATA_DIR.name(), ConfigKeys.MEMORY);
         }
 
         /**
-         * Sets how long a leader may be silent.
+         * Sets the election timeout.
          *
-         * @param timeout T
-         * @return this
+         * @param timeout how long a follower waits for the leader before it campaigns
+         * @return this builder
          */
         public Builder electionTimeout(Duration timeout) {
             return property(ConfigKeys.ELECTION_TIMEOUT.name(), timeout.toString());
@@ -395,18 +375,18 @@ public final class MusterNode implements AutoCloseable {
          * Sets the time between two heartbeats.
          *
          * @param interval well below the election timeout
-         * @return this
+         * @return this builder
          */
         public Builder heartbeatInterval(Duration interval) {
             return property(ConfigKeys.HEARTBEAT_INTERVAL.name(), interval.toString());
         }
 
         /**
-         * Sets any key, as a configuration file would.
+         * Sets any configuration key.
          *
          * @param key such as {@code muster.limits.queue}
          * @param value its value as text
-         * @return this
+         * @return this builder
          */
         public Builder property(String key, String value) {
             properties.put(key, value);
@@ -414,11 +394,11 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds a group with a typed state machine.
+         * Adds a static group with a typed state machine.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}, the same on all nodes
-         * @param machine the state of this node
-         * @return this
+         * @param machine this node's instance of the state machine
+         * @return this builder
          */
         public Builder group(String name, StateMachine<?, ?> machine) {
             groups.put(name, machine);
@@ -426,11 +406,11 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Adds a group with a handler of bytes.
+         * Adds a static group with a byte-level command handler.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}, the same on all nodes
-         * @param handler the state of this node
-         * @return this
+         * @param handler this node's instance of the handler
+         * @return this builder
          */
         public Builder handler(String name, CommandHandler handler) {
             groups.put(name, handler);
@@ -438,12 +418,13 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Names a kind of groups that {@link Administration#createGroup} can create. All nodes need the same kinds: a
-         * node that lacks one leaves its groups to the others.
+         * Registers a kind of group that {@link Administration#createGroup} can create. Register the same kinds on all
+         * nodes: a node that lacks a kind does not run its groups.
          *
          * @param name {@code [a-z][a-z0-9-]{0,62}}
-         * @param machine makes one for each group, on a thread of the node, and one at the start, to show mistakes
-         * @return this
+         * @param machine creates the state machine of each group, on a thread of the node; also called once at startup
+         *     for validation
+         * @return this builder
          */
         public Builder kind(String name, Supplier<? extends StateMachine<?, ?>> machine) {
             kinds.put(name, machine);
@@ -451,10 +432,11 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Sets the fingerprint of all commands that this build can apply; nodes that differ do not join each other.
+         * Sets the fingerprint of the commands that this build can apply. Nodes with different fingerprints reject each
+         * other.
          *
          * @param fingerprint 0 for none
-         * @return this
+         * @return this builder
          */
         public Builder schema(long fingerprint) {
             schema = fingerprint;
@@ -462,10 +444,10 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Keeps the log, the snapshots or the files of the node in a store of your own.
+         * Sets a custom storage for the log, the snapshots or the files of the node.
          *
-         * @param brought what replaces the standard storage, wholly or in part
-         * @return this
+         * @param brought the storage that replaces all or part of the standard storage
+         * @return this builder
          */
         public Builder storage(Storage brought) {
             storage = brought;
@@ -473,10 +455,10 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Checks everything and starts the node; does not wait for a leader.
+         * Validates the settings and starts the node, without waiting for a leader.
          *
          * @return the running node
-         * @throws DeploymentRejectedException with all mistakes
+         * @throws DeploymentRejectedException if the settings are invalid; it lists all problems
          * @throws MusterException if the node cannot start
          */
         public MusterNode start() {

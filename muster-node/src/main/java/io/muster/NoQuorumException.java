@@ -5,23 +5,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No majority of the voters can be reached, so nothing can be committed or confirmed. Definite: nothing was appended. A
- * retry succeeds once a majority is back.
+ * Thrown when no majority of the voters is reachable, so nothing can be committed or confirmed. The outcome is
+ * definite: nothing was appended. A retry succeeds once a majority is reachable.
  */
 public class NoQuorumException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0102";
 
     private final Duration retryAfter;
 
     /**
-     * Says what is missing.
+     * Creates an exception for a missing quorum.
      *
-     * @param text who cannot be reached, or that no leader is known
+     * @param text which nodes are unreachable, or that no leader is known
      * @param retryAfter when a retry may find a leader
-     * @param commandId id of the call, null for reads
+     * @param commandId the id of the call, or null for reads
      */
     public NoQuorumException(String text, Duration retryAfter, @Nullable CommandId commandId) {
         super(CODE, Outcome.DEFINITE, true, "no quorum: " + text, commandId);

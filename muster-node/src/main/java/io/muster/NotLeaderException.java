@@ -4,23 +4,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node does not lead, and the call was not to be forwarded or could not be. Definite: nothing was appended. A
- * retry makes sense at the node named by {@link #leaderId()}, with any id.
+ * Thrown when this node is not the leader and forwarding is disabled or impossible. The outcome is definite: nothing
+ * was appended. Retry on the node named by {@link #leaderId()}, with any command id.
  */
 public class NotLeaderException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0101";
 
     private final @Nullable String leaderId;
     private final @Nullable String address;
 
     /**
-     * Names the leader as far as it is known.
+     * Creates an exception that names the leader, if known.
      *
-     * @param leaderId node that leads, null if not known
-     * @param address host and port of its cluster port, null if not known
+     * @param leaderId the id of the leader, or null if unknown
+     * @param address the leader's host and cluster port, or null if unknown
      * @param commandId id of the call, null if it had none
      */
     public NotLeaderException(@Nullable String leaderId, @Nullable String address, @Nullable CommandId commandId) {
@@ -31,24 +31,16 @@ public class NotLeaderException extends MusterException {
 
     private static String text(@Nullable String leaderId, @Nullable String address) {
         return leaderId == null
-                ? "this node does not lead, and no leader is known yet: retry after the election"
-                : "this node does not lead: call " + leaderId + (address == null ? "" : " at " + address);
+                ? "this node is not the leader, and no leader is known yet: retry after the election"
+                : "this node is not the leader: call " + leaderId + (address == null ? "" : " at " + address);
     }
 
-    /**
-     * The node that leads.
-     *
-     * @return empty if not known
-     */
+    /** {@return the id of the leader, or empty if unknown} */
     public Optional<String> leaderId() {
         return Optional.ofNullable(leaderId);
     }
 
-    /**
-     * Where the leader listens for other members.
-     *
-     * @return empty if not known
-     */
+    /** {@return the leader's host and cluster port, or empty if unknown} */
     public Optional<String> address() {
         return Optional.ofNullable(address);
     }

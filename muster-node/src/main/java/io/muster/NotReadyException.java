@@ -5,34 +5,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node cannot answer in its present phase: it starts, recovers, stops or has halted. Definite: nothing was
- * appended. A retry succeeds on another node now, and here once the node runs again.
+ * Thrown when this node cannot serve a call because it is starting, recovering, stopping or halted. The outcome is
+ * definite: nothing was appended. A retry succeeds on another node, or on this one once it is running.
  */
 public class NotReadyException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0103";
 
     private final ClusterStatus.Phase phase;
 
     /**
-     * Names the phase.
+     * Creates an exception for a node that is not ready.
      *
-     * @param phase where the node is in its life
-     * @param text what it waits for
-     * @param commandId id of the call, null for reads
+     * @param phase the node's life-cycle phase
+     * @param text what the node is waiting for
+     * @param commandId the id of the call, or null for reads
      */
     public NotReadyException(ClusterStatus.Phase phase, String text, @Nullable CommandId commandId) {
         super(CODE, Outcome.DEFINITE, true, "not ready, " + phase + ": " + text, commandId);
         this.phase = phase;
     }
 
-    /**
-     * Where the node is in its life.
-     *
-     * @return the phase at the time of the call
-     */
+    /** {@return the node's life-cycle phase at the time of the call} */
     public ClusterStatus.Phase phase() {
         return phase;
     }

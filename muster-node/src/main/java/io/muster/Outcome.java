@@ -1,15 +1,16 @@
 package io.muster;
 
-/** What a failed call says about its command. Every exception of ours carries one; reads are always definite. */
+/**
+ * Whether the command of a failed call may have been applied. Every {@link MusterException} has an outcome; that of a
+ * read is always definite.
+ */
 public enum Outcome {
     /**
-     * Known: this command has not been applied and never will be. The one exception is
-     * {@link ApplicationFailedException}, which is the known result of a command that was applied. It is said of this
-     * call: an earlier one with the same id or key that ended {@link #UNKNOWN} may have been applied nevertheless.
+     * The command was not applied and never will be. The only exception is {@link ApplicationFailedException}, which is
+     * the known result of an applied command. This describes the current call only: an earlier call with the same id or
+     * key that ended as {@link #UNKNOWN} may still have been applied.
      */
     DEFINITE,
-    /**
-     * Not known: the command may have been applied, or may still be; a retry with the same command id or key is safe.
-     */
+    /** The command may have been applied, or may be applied later. A retry with the same command id or key is safe. */
     UNKNOWN
 }

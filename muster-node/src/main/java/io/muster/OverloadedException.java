@@ -5,24 +5,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Too much is waiting already, and a bound was kept. Definite: nothing was appended. A retry succeeds when the load
- * falls; wait {@link #retryAfter()} first.
+ * Thrown when a limit on pending work is reached. The outcome is definite: nothing was appended. A retry succeeds when
+ * the load drops; wait for {@link #retryAfter()} first.
  */
 public class OverloadedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0104";
 
     private final String limit;
     private final Duration retryAfter;
 
     /**
-     * Names the bound.
+     * Creates an exception for a limit that was reached.
      *
-     * @param limit what is full, with the key of its configuration where it has one
+     * @param limit the name of the limit, with its configuration key if it has one
      * @param retryAfter when to try again
-     * @param commandId id of the call, null for reads
+     * @param commandId the id of the call, or null for reads
      */
     public OverloadedException(String limit, Duration retryAfter, @Nullable CommandId commandId) {
         super(
@@ -35,11 +35,7 @@ public class OverloadedException extends MusterException {
         this.retryAfter = retryAfter;
     }
 
-    /**
-     * What is full.
-     *
-     * @return name of the bound
-     */
+    /** {@return the name of the limit that was reached} */
     public String limit() {
         return limit;
     }

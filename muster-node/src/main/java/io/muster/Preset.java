@@ -1,11 +1,11 @@
 package io.muster;
 
-/** Values for every key that is not set. A preset supplies values only, never behaviour; unset means production. */
+/** A set of defaults for unset keys. A preset changes only values, never behaviour. The default is production. */
 public enum Preset {
-    /** One developer, one machine: loopback, quick elections, files. */
+    /** For one developer machine: loopback, short election timeouts, data in files. */
     DEVELOPMENT,
-    /** Automatic tests: loopback, quickest elections, everything in memory. */
+    /** For automated tests: loopback, the shortest election timeouts, data in memory. */
     TESTING,
-    /** Real clusters: all interfaces, patient elections, every acknowledged write forced to disk. */
+    /** For real clusters: all interfaces, long election timeouts, an fsync before every acknowledgement. */
     PRODUCTION
 }

@@ -3,17 +3,17 @@ package io.muster;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A read could not reach its level within the deadline. Definite, as reads always are; a retry is always safe. */
+/** Thrown when a read cannot satisfy its consistency level in time. The outcome is definite; a retry is always safe. */
 public class ReadTimeoutException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0108";
 
     /**
-     * Says what was awaited.
+     * Creates an exception for a read that timed out.
      *
-     * @param text level, deadline, and what the read still waited for
+     * @param text the level, the timeout, and what the read was waiting for
      */
     public ReadTimeoutException(String text) {
         super(CODE, Outcome.DEFINITE, true, "read timed out: " + text, null);

@@ -3,20 +3,20 @@ package io.muster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record that would recognise a repetition of this command is gone: its session was idle for too long, or the
- * sequence lies below what the session keeps. Unknown: this attempt was not applied, an earlier one may have been. No
- * retry with this id can succeed; look at the state, or use idempotency keys where calls are repeated so late.
+ * Thrown when the deduplication record for a command is gone, because its session was idle for too long or its sequence
+ * number is older than the session retains. The outcome is unknown: this attempt was not applied, but an earlier one
+ * may have been. No retry with this id can succeed. Inspect the state, or use idempotency keys for such late retries.
  */
 public class SessionExpiredException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0107";
 
     /**
-     * Says which record is gone.
+     * Creates an exception for an expired deduplication record.
      *
-     * @param text what is missing
+     * @param text which record is missing
      * @param commandId id of the call
      */
     public SessionExpiredException(String text, @Nullable CommandId commandId) {

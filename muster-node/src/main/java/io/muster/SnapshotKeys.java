@@ -2,7 +2,7 @@ package io.muster;
 
 import java.util.List;
 
-/** The keys of the catalogue that say when states are written out, and what stays of the log behind them. */
+/** The part of {@link ConfigKeys} that configures snapshots and log compaction. */
 final class SnapshotKeys {
     private static final long YEAR_MILLIS = 366L * 24 * 3600 * 1000;
 
@@ -13,7 +13,7 @@ final class SnapshotKeys {
             1,
             Integer.MAX_VALUE,
             "100000",
-            "The state is written out after so many entries, or when one of the next three keys says so.");
+            "Takes a snapshot after this many entries, or earlier if one of the next three keys" + " triggers one.");
 
     /** {@code muster.snapshot.bytes}. */
     static final ConfigKeys.Key BYTES = key(
@@ -22,7 +22,7 @@ final class SnapshotKeys {
             64L << 10,
             1L << 40,
             "256MiB",
-            "The state is written out after so many bytes of entries.");
+            "Takes a snapshot after this many bytes of entries.");
 
     /** {@code muster.snapshot.log-ratio}. */
     static final ConfigKeys.Key RATIO = key(
@@ -31,7 +31,8 @@ final class SnapshotKeys {
             1,
             1000,
             "4",
-            "The state is written out when its entries take so many times the bytes of the last snapshot, and 16 MiB.");
+            "Takes a snapshot when the entries reach this multiple of the last snapshot's size,"
+                    + " and at least 16 MiB.");
 
     /** {@code muster.snapshot.interval}. */
     static final ConfigKeys.Key INTERVAL = key(
@@ -40,7 +41,7 @@ final class SnapshotKeys {
             1,
             YEAR_MILLIS,
             "1h",
-            "The state is written out after this time if anything has changed.");
+            "Takes a snapshot after this time if anything has changed.");
 
     /** {@code muster.snapshot.throttle}. */
     static final ConfigKeys.Key THROTTLE = key(
@@ -49,7 +50,7 @@ final class SnapshotKeys {
             64L << 10,
             1L << 40,
             "64MiB",
-            "Bytes a second that a node fetches of another one's snapshot.");
+            "Maximum bytes per second at which a node fetches a snapshot from a peer.");
 
     /** {@code muster.compaction.retain-entries}. */
     static final ConfigKeys.Key RETAIN = key(
@@ -58,7 +59,7 @@ final class SnapshotKeys {
             0,
             Integer.MAX_VALUE,
             "1000",
-            "Entries that stay in the log behind a snapshot, so that followers a little behind need no snapshot.");
+            "Entries kept in the log before a snapshot, so that followers that lag slightly need" + " no snapshot.");
 
     private SnapshotKeys() {}
 

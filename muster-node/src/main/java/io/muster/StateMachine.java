@@ -6,75 +6,74 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State that is replicated by applying the same commands in the same order on every node. The programmatic twin of a
- * {@code @Replicated} bean.
+ * State that is replicated by applying the same commands in the same order on every node. This is the programmatic
+ * equivalent of a {@code @Replicated} bean.
  *
- * <p>Commands and results are encoded by the types that the implementing class gives for {@code C} and {@code R}:
- * records, enums, sealed interfaces, collections, strings, numbers and {@code java.time}. So the class must name them,
- * as in
- * {@code class Ledger implements StateMachine<Post, Balance>}; a lambda cannot.
+ * <p>Commands and results are encoded according to the type arguments for {@code C} and {@code R}, which may be
+ * records, enums, sealed interfaces, collections, strings, numbers and {@code java.time} types. The class must declare
+ * them, as in {@code class Ledger implements StateMachine<Post, Balance>}; a lambda cannot.
  *
- * <p>The state is written out now and then, so that the log can be cut behind it, and read back on a node that starts
- * or has fallen behind. A class whose fields have the types above, collections and plain classes of them included,
- * needs nothing for that: its fields are the state, except those that are {@code transient}. Another one overrides
- * {@link #save} and {@link #load}, both. Where neither works the node says so at its start: it runs, but its log grows
- * for ever.
+ * <p>The state is periodically saved in a snapshot so that the log can be compacted, and is restored on a node that
+ * starts or has fallen behind. If all fields have the types above, or are collections or plain classes of them, this is
+ * automatic: the non-{@code transient} fields are the state. Otherwise override both {@link #save} and {@link #load}.
+ * If neither way works, the node logs a warning at startup and runs, but its log grows without bound.
  *
- * <p>{@link #apply} runs on one thread of the group, never at the same time as a read of the group, so a plain
- * {@code HashMap} field is safe. It must be deterministic: no clock, no randomness, no I/O but what the
- * {@link ApplyContext} offers. An exception is a result: the state keeps what was changed before it, the caller gets it
- * thrown. An {@link Error} is not a result: it halts this replica.
+ * <p>{@link #apply} runs on one thread per group and never concurrently with a read of the group, so a plain
+ * {@code HashMap} field is safe. It must be deterministic: no I/O, and no clock or randomness other than those of the
+ * {@link ApplyContext}. An exception is a result: it is rethrown to the caller, and changes made before it are kept. An
+ * {@link Error} is not a result: it halts this replica.
  *
  * @param <C> type of commands
  * @param <R> type of results
  */
 public interface StateMachine<C, R extends @Nullable Object> {
     /**
-     * Applies one committed command.
+     * Applies a committed command.
      *
-     * @param command the decoded command, shared with nobody
+     * @param command the decoded command, which is not shared
      * @param context position, log time and deterministic sources of this command
-     * @return the result for the caller; null is a result too
-     * @throws Exception a failure that is the same on every replica; thrown at the caller
+     * @return the result for the caller, which may be null
+     * @throws Exception a failure that is the same on every replica; it is rethrown to the caller
      */
     R apply(C command, ApplyContext context) throws Exception;
 
     /**
-     * A fingerprint of the state, equal on all replicas that have applied the same commands. It is mixed into the
-     * digest of the group, so that a diverged replica shows. Called between commands; must be cheap.
+     * Returns a fingerprint of the state that is equal on all replicas that have applied the same commands. It is
+     * included in the group's digest to reveal diverged replicas. It is called between commands and must be cheap.
      *
-     * @return 0 if the state machine has none
+     * @return the fingerprint, or 0 if the state machine has none
      */
     default long digest() {
         return 0;
     }
 
     /**
-     * Writes the whole state. No command is applied meanwhile, so a large state is better kept in a {@link LargeMap},
-     * or served by {@link #freeze}. Called once at the start, too, with {@link #load} after it, so that a mistake shows
-     * there, and perhaps twice for one snapshot.
+     * Writes the whole state. No command is applied meanwhile, so keep a large state in a {@link LargeMap} or override
+     * {@link #freeze}. This method is also called once at startup, followed by {@link #load}, to detect errors early.
+     * It may be called twice for one snapshot.
      *
-     * @param out takes the state part by part
+     * @param out receives the state as named parts
      */
     default void save(SnapshotOut out) {
         throw new UnsupportedOperationException("save is not overridden");
     }
 
     /**
-     * Replaces the whole state by one that was saved, here or on another node. There may be an older state in the
-     * fields: nothing of it may stay.
+     * Replaces the whole state with one saved on this or another node. The fields may hold an older state, which must
+     * be discarded completely.
      *
-     * @param in gives back the parts, in the order in which they were written
+     * @param in supplies the parts in the order in which they were written
      */
     default void load(SnapshotIn in) {
         throw new UnsupportedOperationException("load is not overridden");
     }
 
     /**
-     * Takes hold of the state as it is now, without copying it, so that it can be written while commands go on: for
-     * state machines that keep immutable values and replace them. One that overrides this needs no {@link #save}.
+     * Captures the current state without copying it, so that it can be saved while commands are applied. This suits
+     * state machines that hold immutable values and replace them. A class that overrides this method needs no
+     * {@link #save}.
      *
-     * @return writes that state, on another thread; null if {@code save} is to be called instead
+     * @return a function that writes the captured state on another thread, or null to use {@code save}
      */
     default @Nullable Consumer<SnapshotOut> freeze() {
         return null;

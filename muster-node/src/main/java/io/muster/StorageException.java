@@ -5,22 +5,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of this node cannot take the command. With a full disk: definite, and a retry succeeds once there is space.
- * After a failed write or a damaged record this node takes no further part: unknown if the command was appended
- * already, else definite; a retry with the same id succeeds on another node.
+ * Thrown when this node's log cannot store a command. If the disk is full, the outcome is definite and a retry succeeds
+ * once there is free space. After a failed write or a damaged record, this node stops participating. The outcome is
+ * then unknown if the command was already appended and definite otherwise, and a retry with the same id succeeds on
+ * another node.
  */
 public class StorageException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
 
-    /** What is wrong with the log. */
+    /** The kind of storage failure. */
     public enum Reason {
         /** No space left. */
         DISK_FULL("MUSTER-0201"),
-        /** A write or force failed; this log is not used any more. */
+        /** A write or fsync failed, and the log is no longer used. */
         FAILED("MUSTER-0202"),
-        /** A record that was durable does not pass its checksum. */
+        /** A durable record fails its checksum. */
         CORRUPT("MUSTER-0203");
 
         private final String code;
@@ -29,23 +30,19 @@ public class StorageException extends MusterException {
             this.code = code;
         }
 
-        /**
-         * The number of this failure.
-         *
-         * @return such as {@code MUSTER-0201}
-         */
+        /** {@return the error code, such as {@code MUSTER-0201}} */
         public String code() {
             return code;
         }
     }
 
     /**
-     * Says what is wrong with the log.
+     * Creates an exception for a storage failure.
      *
      * @param reason the kind of failure
      * @param outcome unknown if the command may have been appended; a full disk is always definite
-     * @param text file, operation and advice
-     * @param commandId id of the call, null for starts and reads
+     * @param text the file, the operation and the remedy
+     * @param commandId the id of the call, or null for reads and startup failures
      */
     public StorageException(Reason reason, Outcome outcome, String text, @Nullable CommandId commandId) {
         super(
@@ -57,11 +54,7 @@ public class StorageException extends MusterException {
         this.reason = reason;
     }
 
-    /**
-     * What is wrong with the log.
-     *
-     * @return the kind of failure
-     */
+    /** {@return the kind of storage failure} */
     public Reason reason() {
         return reason;
     }

@@ -2,7 +2,7 @@ package io.muster;
 
 import java.util.List;
 
-/** The keys of {@link ConfigKeys} that say where a node keeps its data, and what it demands of the disk there. */
+/** The part of {@link ConfigKeys} that configures the data directory and the log. */
 final class StorageKeys {
     /** {@code muster.data.dir}. */
     static final ConfigKeys.Key DATA_DIR = key(
@@ -11,7 +11,7 @@ final class StorageKeys {
             0,
             0,
             ConfigKeys.Default.of("./data/muster", ConfigKeys.MEMORY, "./data/muster"),
-            "Directory of this node alone: locked, stamped with its id. `memory:` keeps nothing.");
+            "Data directory of this node only; locked and marked with its id. `memory:` persists" + " nothing.");
 
     /** {@code muster.log.fsync}. */
     static final ConfigKeys.Key LOG_FSYNC = new ConfigKeys.Key(
@@ -21,8 +21,9 @@ final class StorageKeys {
             0,
             List.of("group", "os"),
             ConfigKeys.Default.of("group", "os", "group"),
-            "`group`: one force for all writes that wait, before any is acknowledged. `os`: no force, a power cut may"
-                    + " lose acknowledged writes; refused in production.");
+            "`group`: one fsync for all pending writes before any is acknowledged. `os`: no"
+                    + " fsync, so a power failure may lose acknowledged writes; rejected under the"
+                    + " production preset.");
 
     /** {@code muster.log.segment-size}. */
     static final ConfigKeys.Key LOG_SEGMENT = key(
@@ -31,7 +32,7 @@ final class StorageKeys {
             32L << 10,
             1L << 30,
             ConfigKeys.Default.of("64MiB"),
-            "Bytes of one log file, a multiple of 4 KiB; at least four times the largest command.");
+            "Size of a log file: a multiple of 4 KiB, and at least four times the command size.");
 
     /** {@code muster.disk.low-watermark}. Far enough from 100 that there can be room again. */
     static final ConfigKeys.Key LOW_WATERMARK = key(
@@ -40,7 +41,8 @@ final class StorageKeys {
             0,
             90,
             ConfigKeys.Default.of("5%"),
-            "The node warns while less of the disk below its log is free, and works on. `0%`: it never does.");
+            "The node warns, but keeps running, while less than this share of the log's disk is"
+                    + " free. `0%` disables the warning.");
 
     /** {@code muster.groups.retired}. */
     static final ConfigKeys.Key RETIRED = key(
@@ -49,8 +51,8 @@ final class StorageKeys {
             0,
             0,
             ConfigKeys.Default.of(""),
-            "Groups whose beans are gone for good, separated by commas: a start deletes their data, which keep the log"
-                    + " from getting shorter. The same on all members.");
+            "Comma-separated groups whose beans were permanently removed. Startup deletes their"
+                    + " data, which would otherwise block log compaction. Use the same value on all" + " members.");
 
     private StorageKeys() {}
 

@@ -5,81 +5,75 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one write is called.
+ * The options of a write.
  *
- * @param timeout deadline of the call, forwarding and retries included; positive, always finite
- * @param commandId id of the logical call, from {@link Group#newCommand()}; null draws a new one
- * @param idempotencyKey the caller's own key, at most {@value #KEY_BYTES_MAX} bytes in UTF-8: the same key and command
- *     give the stored result for the configured window, on any node and from any caller; null for none
- * @param forward false: on a follower fail with {@link NotLeaderException} instead of forwarding
+ * @param timeout the positive, finite time limit of the call, including forwarding and retries
+ * @param commandId the id of the logical call, from {@link Group#newCommand()}, or null to allocate a new one
+ * @param idempotencyKey a caller-chosen key of at most {@value #KEY_BYTES_MAX} UTF-8 bytes, or null. Within the
+ *     configured window, the same key and command return the stored result to any caller on any node
+ * @param forward whether a follower forwards the write; if false, it fails with {@link NotLeaderException}
  */
 public record WriteOptions(
         Duration timeout,
         @Nullable CommandId commandId,
         @Nullable String idempotencyKey,
         boolean forward) {
-    /** Longest idempotency key in UTF-8 bytes. */
+    /** The maximum length of an idempotency key, in UTF-8 bytes. */
     public static final int KEY_BYTES_MAX = 255;
 
     /** Checks the timeout and the length of the key. */
     public WriteOptions {
         if (timeout.isZero() || timeout.isNegative()) {
-            throw new IllegalArgumentException("timeout " + timeout + " of a write: give a positive duration");
+            throw new IllegalArgumentException("timeout " + timeout + " of a write: use a positive duration");
         }
         if (idempotencyKey != null) {
             int bytes = idempotencyKey.getBytes(StandardCharsets.UTF_8).length;
             if (bytes == 0 || bytes > KEY_BYTES_MAX) {
-                throw new IllegalArgumentException(
-                        "idempotency key of " + bytes + " bytes: give 1 to " + KEY_BYTES_MAX);
+                throw new IllegalArgumentException("idempotency key of " + bytes + " bytes: use 1 to " + KEY_BYTES_MAX);
             }
         }
     }
 
     /**
-     * Options with a deadline and nothing else: a new command id, no key, forwarded to the leader.
+     * {@return options with the given timeout, a new command id, no idempotency key and forwarding enabled}
      *
-     * @param timeout deadline of the call
-     * @return the options
+     * @param timeout the time limit of the call
      */
     public static WriteOptions of(Duration timeout) {
         return new WriteOptions(timeout, null, null, true);
     }
 
     /**
-     * The same with another deadline.
+     * {@return a copy with the given timeout}
      *
-     * @param value deadline of the call
-     * @return new options
+     * @param value the time limit of the call
      */
     public WriteOptions withTimeout(Duration value) {
         return new WriteOptions(value, commandId, idempotencyKey, forward);
     }
 
     /**
-     * The same for a retry of the call with this id.
+     * {@return a copy with the given command id, for retrying that call}
      *
      * @param value id of the logical call
-     * @return new options
      */
     public WriteOptions withCommandId(@Nullable CommandId value) {
         return new WriteOptions(timeout, value, idempotencyKey, forward);
     }
 
     /**
-     * The same under a key of the caller.
+     * {@return a copy with the given idempotency key}
      *
      * @param value the key, null for none
-     * @return new options
      */
     public WriteOptions withIdempotencyKey(@Nullable String value) {
         return new WriteOptions(timeout, commandId, value, forward);
     }
 
     /**
-     * The same, forwarded to the leader or not.
+     * {@return a copy with forwarding to the leader enabled or disabled}
      *
      * @param value false to fail on a follower
-     * @return new options
      */
     public WriteOptions withForward(boolean value) {
         return new WriteOptions(timeout, commandId, idempotencyKey, value);

@@ -1,5 +1,8 @@
 /**
- * The public API: a node, its groups, the state machine of the user. Imports the JDK and {@code io.muster.spi}.
+ * The core API: nodes, groups, state machines, configuration and exceptions. Start with {@link io.muster.MusterNode}.
+ * It reaches the runtime only through {@code io.muster.spi}.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster;

@@ -128,7 +128,7 @@ class MusterConfigTest {
                 .errors()
                 .get(0)
                 .text()
-                .contains("512 at most"));
+                .contains("at most 512"));
     }
 
     private static Map<String, String> everyLimit() {

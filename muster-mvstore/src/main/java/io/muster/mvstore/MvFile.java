@@ -12,7 +12,7 @@ import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.LongDataType;
 import org.h2.mvstore.type.StringDataType;
 
-/** Opens the MVStores of a node. Their map {@code owner} holds whose they are. */
+/** Opens a node's MVStore files and checks their owner, which is stored in the map {@code owner}. */
 final class MvFile {
     static final MVMap.Builder<Long, byte[]> BY_NUMBER =
             new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(ByteArrayDataType.INSTANCE);
@@ -52,7 +52,7 @@ final class MvFile {
             return store;
         } catch (MVStoreException e) {
             store.closeImmediately();
-            throw new LogFailedException(name, 0, "cannot read whose it is", e);
+            throw new LogFailedException(name, 0, "cannot read its owner", e);
         } catch (RuntimeException e) {
             store.closeImmediately();
             throw e;

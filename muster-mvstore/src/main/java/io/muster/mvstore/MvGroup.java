@@ -18,16 +18,16 @@ import org.h2.mvstore.type.IntegerDataType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group of a {@link MvLog}: its entries by index, and its head. Both are {@linkplain RecordFormat records}, because
- * MVStore has no checksum over what its pages hold.
+ * The entries and head (hard state and log base) of one group in an {@link MvLog}. Both are stored as
+ * {@linkplain RecordFormat records}, because MVStore does not checksum page contents.
  *
  * <pre>
  * entries-GROUP  index  the record of the entry
  * heads          group  a local record: term and commit hint, then vote, index and term of the base, 8 bytes each
  * </pre>
  *
- * An entry at or below the base is no part of the log any more, and is removed when there is time. Guarded by the lock
- * of the log.
+ * <p>Entries at or below the base are no longer part of the log and are removed in idle time. Guarded by the log's
+ * lock.
  */
 final class MvGroup {
     static final MVMap.Builder<Integer, byte[]> HEADS = new MVMap.Builder<Integer, byte[]>()
@@ -61,7 +61,7 @@ final class MvGroup {
                 }
             }
         } catch (InvariantViolation e) {
-            throw damaged("an entry is missing behind " + state.terms().last());
+            throw damaged("an entry is missing after " + state.terms().last());
         }
         if (state.hardState().commit() > state.terms().lastIndex()) {
             throw damaged("the log ends with " + state.terms().last() + ", but " + state.hardState() + " was saved");
@@ -85,7 +85,7 @@ final class MvGroup {
     private Entry entry(long index, byte @Nullable [] value) {
         ByteBuffer record = record(value, "entry " + index);
         if (RecordFormat.index(record, 0) != index) {
-            throw damaged("entry " + RecordFormat.index(record, 0) + " stands in the place of entry " + index);
+            throw damaged("entry " + RecordFormat.index(record, 0) + " is stored in place of entry " + index);
         }
         return RecordFormat.entry(record, 0);
     }

@@ -9,11 +9,11 @@ import io.muster.snapshot.SnapshotContent;
 import java.nio.ByteBuffer;
 
 /**
- * What {@link MvSnapshots} knows of a snapshot beside its chunks: a {@linkplain RecordFormat record} with the last
- * entry in its header, then
+ * The metadata of a snapshot in {@link MvSnapshots}: a {@linkplain RecordFormat record} whose header names the last
+ * entry, with this payload:
  *
  * <pre>
- * 0  4  1 if all of it is there, 0 if it is on its way from another node
+ * 0  4  1 if complete, 0 while it is being received from another node
  * 4  4  checksum of the content
  * 8  8  bytes of the content
  * 16    the members

@@ -21,10 +21,10 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in one MVStore. Writes change its maps in memory, and {@link #force} commits all of them as one version, so a
- * crash leaves the log as some force has left it.
+ * A {@link LogStore} in one MVStore file. Writes change its maps in memory and {@link #force} commits them as one
+ * version, so after a crash the log is in the state of some commit.
  *
- * <p>The maps {@code heads} and {@code entries-GROUP} are explained at {@link MvGroup}.
+ * <p>{@link MvGroup} describes the maps {@code heads} and {@code entries-GROUP}.
  */
 final class MvLog implements LogStore {
     static final String NAME = "log.mv";
@@ -117,7 +117,7 @@ final class MvLog implements LogStore {
                         groups.computeIfAbsent(write.group(), this::find).write(write));
             } catch (RuntimeException e) {
                 // a unit that is half written must never be committed
-                failure = failed("a write broke off", e);
+                failure = failed("a write was aborted", e);
                 throw e;
             }
         });
@@ -154,7 +154,7 @@ final class MvLog implements LogStore {
 
     @Override
     public void forget(int group) {
-        guarded("cannot forget group " + group, () -> {
+        guarded("cannot remove group " + group, () -> {
             groups.remove(group);
             heads.remove(group);
             store.removeMap("entries-" + group);
@@ -163,7 +163,7 @@ final class MvLog implements LogStore {
 
     @Override
     public void force() {
-        guarded("force failed", () -> {
+        guarded("fsync failed", () -> {
             MvFile.force(store);
             add(new LogStats(0, 0, 0, 0, 0, 1, 0, 0, 0));
         });
@@ -207,7 +207,7 @@ final class MvLog implements LogStore {
         lock.lock();
         try {
             if (!closed) {
-                guarded("cannot make room", () -> store.compact(FILL_PERCENT, REWRITE_BYTES));
+                guarded("cannot reclaim space", () -> store.compact(FILL_PERCENT, REWRITE_BYTES));
             }
         } finally {
             lock.unlock();

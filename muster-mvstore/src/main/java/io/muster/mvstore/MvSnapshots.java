@@ -36,15 +36,16 @@ import org.h2.mvstore.type.StringDataType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots in one MVStore, apart from that of the log, which else would wait for gigabytes with each force.
+ * A {@link SnapshotStore} in one MVStore file. The file is separate from the log's, so that an fsync of the log never
+ * waits for gigabytes of snapshot data.
  *
  * <pre>
  * heads     chunks-N  the {@link MvHead} of a snapshot, or of one that another node sends
  * chunks-N  number    a chunk with its checksum in front
  * </pre>
  *
- * Chunks without a head are what a crash has left of a snapshot of this node's own state. A few chunks are committed at
- * a time, and the last ones together with the head. What is deleted makes room for what is written later.
+ * <p>Chunks are committed a few at a time, the last ones together with the head. Chunks without a head are left over
+ * from a local snapshot that a crash interrupted. The space of deleted snapshots is reused.
  */
 final class MvSnapshots implements SnapshotStore {
     static final String NAME = "snapshots.mv";
@@ -149,7 +150,7 @@ final class MvSnapshots implements SnapshotStore {
         long room = directory.room("");
         if (room < ROOM_MIN) {
             throw new NoSpaceException(
-                    NAME + ": no room, " + room + " bytes are left", new IOException("no space left"));
+                    NAME + ": not enough space, " + room + " bytes are left", new IOException("no space left"));
         }
         commit();
     }
@@ -205,7 +206,8 @@ final class MvSnapshots implements SnapshotStore {
                     * (100 - store.getFileStore().getFillRate());
             long room = directory.room("");
             if (room < expected.bytes() - free) {
-                String text = NAME + ": no room, it takes " + expected.bytes() + " bytes and " + (room + free);
+                String text = NAME + ": not enough space, the snapshot needs " + expected.bytes() + " bytes and "
+                        + (room + free);
                 throw new NoSpaceException(text + " are left", new IOException("no space left"));
             }
             String name = CHUNKS + ++names;
@@ -293,7 +295,7 @@ final class MvSnapshots implements SnapshotStore {
             });
             return true;
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 an old snapshot takes space: " + e.getMessage());
+            LOG.log(Level.WARNING, "MUSTER-0202 cannot delete an old snapshot: " + e.getMessage());
             return false;
         }
     }

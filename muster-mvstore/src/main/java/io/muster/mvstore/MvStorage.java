@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Keeps the log of a node in {@code log.mv} and its snapshots in {@code snapshots.mv}, two files of H2's MVStore in its
- * data directory. Identity and diary stay files beside them.
+ * A {@link Storage} that keeps a node's log in {@code log.mv} and its snapshots in {@code snapshots.mv}, two H2 MVStore
+ * files in the data directory. The identity and node metadata remain plain files next to them.
  *
  * <pre>{@code
  * MusterNode.builder().storage(new MvStorage())
  * }</pre>
  */
 public final class MvStorage implements Storage {
-    /** For the builder of a node, or a CDI producer. */
+    /** Creates a storage to pass to a node builder or to return from a CDI producer. */
     public MvStorage() {}
 
     @Override

@@ -1,6 +1,8 @@
 /**
- * The log and the snapshots of a node in files of H2's MVStore. A module of its own, since it is the only part of
- * Muster that brings a library; it uses nothing that a storage of a user could not use.
+ * Log and snapshot storage in H2 MVStore files. It is a separate module because it is the only part of Muster that
+ * depends on a third-party library. It uses only what any custom storage can use.
+ *
+ * <p>This package is internal, except for these types, which are public API: {@link io.muster.mvstore.MvStorage}.
  */
 @NullMarked
 package io.muster.mvstore;

@@ -2,13 +2,11 @@ package io.muster.apply;
 
 import io.muster.raft.Entry;
 
-/**
- * What the application of one entry gave. A class and not a record, since records compare arrays by identity.
- */
+/** The result of applying one log entry. This is not a record because records compare arrays by identity. */
 public final class Applied {
     private static final byte[] NOTHING = new byte[0];
 
-    /** What an entry came to. */
+    /** The kinds of result. */
     public enum Kind {
         /** The command was applied now; the result is its own. */
         RESULT(1),

@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The context of one command: everything from the entry, the group and log time. */
+/** The {@link ApplyContext} of one command, derived from the entry, the group and the log time. */
 final class EntryContext implements ApplyContext {
     private final long index;
     private final long term;
@@ -73,7 +73,7 @@ final class EntryContext implements ApplyContext {
         return new UUID(high, low);
     }
 
-    /** SplitMix64: the same draws from the same seed, on every JVM. */
+    /** A SplitMix64 generator, which yields the same values for the same seed on every JVM. */
     private static final class SeededRandom implements RandomGenerator {
         private static final long GOLDEN = 0x9E3779B97F4A7C15L;
         private long state;

@@ -11,7 +11,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of COMMAND and SESSION entries: whose call it is, and when. All numbers are big-endian.
+ * Encodes the payload of COMMAND and SESSION entries, which identifies the call and carries the leader's time. All
+ * numbers are big-endian.
  *
  * <pre>
  * COMMAND                                        SESSION
@@ -29,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *        then the bytes of the command, to the end
  * </pre>
  *
- * <p>The caller's node makes an envelope without a time; the leader stamps its clock into a copy just before it
- * proposes. Window and timeout stand in the entry, not in the configuration of a replica, so that all replicas forget
- * alike.
+ * <p>The caller's node creates the envelope without a time; the leader stamps a copy just before it proposes. The
+ * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
+ * records.
  */
 public final class Envelope {
     /** Most that an envelope adds to a command. */
@@ -54,7 +55,7 @@ public final class Envelope {
     private Envelope() {}
 
     /**
-     * An idempotency key as it stands in an entry.
+     * An idempotency key as stored in an entry.
      *
      * @param value the caller's key, 1 to 255 bytes in UTF-8
      * @param windowMillis how long its result is kept, in log time
@@ -65,7 +66,7 @@ public final class Envelope {
         public Key {
             if (windowMillis < 1 || max < 1) {
                 throw new IllegalArgumentException("idempotency key with window " + windowMillis + " ms and at most "
-                        + max + " keys: both start at 1");
+                        + max + " keys: both must be at least 1");
             }
         }
     }
@@ -88,12 +89,12 @@ public final class Envelope {
             byte[] bytes) {}
 
     /**
-     * A decoded SESSION.
+     * A decoded SESSION entry, which opens a session.
      *
      * @param millis leader time
      * @param session chosen by the client at random
-     * @param timeoutMillis idle time after which it may go
-     * @param born an index that the client knew to be committed when it drew the session
+     * @param timeoutMillis idle time after which the session may expire
+     * @param born an index that the client knew to be committed when it chose the session id
      */
     record Open(long millis, long session, long timeoutMillis, long born) {}
 
@@ -131,11 +132,11 @@ public final class Envelope {
             bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("idempotency key with a lone surrogate: give Unicode text", e);
+            throw new IllegalArgumentException("idempotency key with a lone surrogate: use well-formed Unicode", e);
         }
         if (bytes.length == 0 || bytes.length > WriteOptions.KEY_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "idempotency key of " + bytes.length + " bytes: give 1 to " + WriteOptions.KEY_BYTES_MAX);
+                    "idempotency key of " + bytes.length + " bytes: use 1 to " + WriteOptions.KEY_BYTES_MAX);
         }
         return bytes;
     }
@@ -159,7 +160,7 @@ public final class Envelope {
     public static byte[] open(long session, long timeoutMillis, long born) {
         if (session < 1 || timeoutMillis < 1 || born < 0) {
             throw new IllegalArgumentException("session " + session + " with timeout " + timeoutMillis + " ms, born at "
-                    + born + ": the first two start at 1, the last at 0");
+                    + born + ": the first two must be positive, the last not negative");
         }
         return ByteBuffer.allocate(SESSION_BYTES)
                 .putLong(0)
@@ -215,7 +216,7 @@ public final class Envelope {
         switch (kind) {
             case COMMAND -> decodeCommand(Payload.wrap(envelope));
             case SESSION -> decodeSession(Payload.wrap(envelope));
-            case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have none");
+            case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
     }
 
@@ -274,7 +275,7 @@ public final class Envelope {
 
     private static void head(ByteBuffer in, int least) {
         if (in.limit() < least) {
-            throw new MalformedEnvelopeException(in.limit() + " bytes, at least " + least + " wanted");
+            throw new MalformedEnvelopeException(in.limit() + " bytes, at least " + least + " expected");
         }
         if (in.get(VERSION) != CURRENT || in.getLong(TIME) < 0) {
             throw new MalformedEnvelopeException("version " + in.get(VERSION) + ", time " + in.getLong(TIME)
@@ -293,7 +294,7 @@ public final class Envelope {
 
     private static Key key(ByteBuffer in) {
         if (in.remaining() < 13) {
-            throw new MalformedEnvelopeException("cut off before its key");
+            throw new MalformedEnvelopeException("truncated before its key");
         }
         long window = in.getLong();
         int max = in.getInt();
@@ -307,7 +308,7 @@ public final class Envelope {
         try {
             return new Key(StandardCharsets.UTF_8.newDecoder().decode(text).toString(), window, max);
         } catch (CharacterCodingException e) {
-            throw new MalformedEnvelopeException("its key is no UTF-8");
+            throw new MalformedEnvelopeException("its key is not valid UTF-8");
         }
     }
 }

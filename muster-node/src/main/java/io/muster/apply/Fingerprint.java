@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The arithmetic of the rolling fingerprint: 64 bits, equal on every JVM. Made to find replicas that drifted apart,
- * not to resist someone who looks for collisions.
+ * The 64-bit rolling hash of applied entries, which is the same on every JVM. It detects diverged replicas and is not
+ * collision resistant.
  */
 final class Fingerprint {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The callers' own keys: which command each belonged to, and its answer. Unlike a session a key is recognised on any
- * node and from any client, for a window of log time.
+ * The table of idempotency keys, with the command hash and result of each. Unlike a session, a key is recognized from
+ * any client on any node, for a window of log time.
  *
- * <p>Windows count from the first application. A key whose window is over is as good as never used.
+ * <p>The window starts at the first application. An expired key is treated as unused.
  */
 final class IdempotencyKeys {
     /** What one key costs besides its text, its hash and its answer, about. */
     private static final int OVERHEAD = 160;
 
-    /** One key. */
+    /** A stored key. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Kept(String key, byte[] hash, long expiresAt, Stored stored) {
         long bytes() {
@@ -27,15 +27,15 @@ final class IdempotencyKeys {
         }
     }
 
-    /** What is known about a key. */
+    /** The result of looking up a key. */
     sealed interface Known {
-        /** Never used, or too long ago. */
+        /** The key was never used or has expired. */
         record Unused() implements Known {}
 
-        /** Used for this command. */
+        /** The key was used for the same command. */
         record Same(Stored stored) implements Known {}
 
-        /** Used for another command. */
+        /** The key was used for a different command. */
         record Other() implements Known {}
     }
 
@@ -63,7 +63,7 @@ final class IdempotencyKeys {
         try {
             return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(command), 16);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256, which every Java must have", e);
+            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
         }
     }
 
@@ -129,7 +129,7 @@ final class IdempotencyKeys {
         for (long i = 0; i < count; i++) {
             add(new Kept(in.string(), in.binary(), in.integer(), Stored.read(in)));
             if (keys.size() <= i || order.size() <= i) {
-                throw new IllegalStateException("an idempotency key stands there twice");
+                throw new IllegalStateException("an idempotency key occurs twice");
             }
         }
     }

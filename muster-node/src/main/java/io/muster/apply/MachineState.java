@@ -21,7 +21,7 @@ import java.lang.reflect.Modifier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How the state of a user's machine is written and read, decided once when the machine is wrapped. */
+/** The strategy for saving and restoring a state machine, chosen once when the machine is wrapped. */
 sealed interface MachineState {
     void save(OutputStream out);
 
@@ -63,8 +63,8 @@ sealed interface MachineState {
         for (Class<?> type = machine.getClass(); type != null; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (field.isSynthetic() && !Modifier.isStatic(field.getModifiers())) {
-                    return new None(name + " reaches what is around it, so its fields are not all of its state."
-                            + " Make it a class of its own, or override save and load");
+                    return new None(name + " captures its enclosing scope, so its fields are not all of its state."
+                            + " Make it a top-level or static class, or override save and load");
                 }
             }
         }
@@ -79,7 +79,7 @@ sealed interface MachineState {
         }
     }
 
-    /** Neither of the ways works. */
+    /** The state cannot be saved. */
     record None(String reason) implements MachineState {
         @Override
         public void save(OutputStream out) {
@@ -119,7 +119,7 @@ sealed interface MachineState {
         }
     }
 
-    /** The machine writes and reads by itself. */
+    /** The state machine implements saving and loading itself. */
     record ByParts(StateMachine<?, ?> machine, Parts parts) implements MachineState {
         /** Lets the machine write and read its empty state, so that most mistakes show before there is one to lose. */
         static ByParts tried(StateMachine<?, ?> machine, Parts parts) {

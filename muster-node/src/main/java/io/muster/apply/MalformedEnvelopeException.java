@@ -1,6 +1,8 @@
 package io.muster.apply;
 
-/** Bytes that are no envelope: found before the proposal they are refused, found in the log they halt the replica. */
+/**
+ * Thrown for an invalid {@link Envelope}. Before the proposal it rejects the command; in the log it halts the replica.
+ */
 public final class MalformedEnvelopeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -15,15 +15,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one group on one replica: the handler's state, and beside it what makes each command count once. The
- * only way in is {@link #apply}, one committed entry after the other.
+ * The state of one group on one replica: the handler's state and the deduplication tables. It changes only through
+ * {@link #apply}, one committed entry at a time.
  *
- * <p>For each command, in this order: its session is unknown, or has forgotten the sequence, then it is refused; its id
- * has an answer, then that; its idempotency key has an answer, then that, under the id as well; else it is applied.
- * Whatever is answered as done, or as never to be done, is kept under the id first, so that a repetition never gets
- * another answer (O9).
+ * <p>Each command is checked in this order. If its session is unknown or has evicted the sequence number, it is
+ * rejected. If its id has a stored result, that is returned. If its idempotency key has a stored result, that is
+ * returned and also stored under the id. Otherwise it is applied. Every final result is stored under the id before it
+ * is returned, so a retry never gets a different one (O9).
  *
- * <p>Confined to its caller; an instance that has failed once refuses everything.
+ * <p>Confined to its caller. After a failure, an instance rejects all calls.
  */
 public final class ReplicatedState {
     /** Between the name of a group and what tells it from others that have had that name. */
@@ -91,7 +91,7 @@ public final class ReplicatedState {
         reader.section("log", log -> {
             String found = log.string();
             if (!found.equals(group)) {
-                throw new IllegalStateException("it is one of group " + found + ", not of " + group);
+                throw new IllegalStateException("the state belongs to group " + found + ", not to " + group);
             }
             state.applied = log.integer();
             state.logMillis = log.integer();
@@ -139,7 +139,7 @@ public final class ReplicatedState {
 
     private StateWriter writer(StateWriter ofHandler) {
         if (halted != null) {
-            throw new IllegalStateException("no state to write, halted after " + applied + ": " + halted);
+            throw new IllegalStateException("cannot save the state, halted after " + applied + ": " + halted);
         }
         long[] log = {applied, logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
@@ -168,7 +168,7 @@ public final class ReplicatedState {
      */
     public Applied apply(Entry entry) {
         if (halted != null) {
-            throw new ApplyHaltedException(applied + 1, "halted before: " + halted, null);
+            throw new ApplyHaltedException(applied + 1, "already halted: " + halted, null);
         }
         Invariant.check(
                 entry.index() == applied + 1,

@@ -4,12 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept by ascending numbers, such as the results of one session by their sequences, in a ring: they come in
- * about the order of their numbers and go in exactly that order, so that almost each is added at one end and dropped at
- * the other. Each command of each replica passes here, and a tree would touch many places in memory for what two arrays
- * do in one; a copy for a snapshot takes next to nothing.
+ * A ring buffer of values keyed by ascending numbers, such as a session's results by sequence number. Values arrive
+ * roughly in order and are removed strictly in order, so nearly all operations touch only the ends. Every command
+ * passes through it, and two arrays have better locality than a tree and are cheap to copy for a snapshot.
  *
- * @param <T> what is kept
+ * @param <T> the value type
  */
 final class Results<T> {
     private static final int PLACES_MIN = 8;
@@ -121,7 +120,7 @@ final class Results<T> {
         }
     }
 
-    /** Looks at a result. */
+    /** Receives each stored value. */
     interface Visitor<T> {
         void visit(long number, T result);
     }

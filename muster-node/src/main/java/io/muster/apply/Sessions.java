@@ -12,13 +12,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of client sessions: what was answered to which sequence. With it a command that arrives again is recognised
- * when it is applied, the only place where all replicas agree about it.
+ * The table of client sessions, with the stored result for each sequence number. It detects duplicates at apply time,
+ * the only point at which all replicas agree.
  *
- * <p>A session goes when it was idle for its timeout in log time, or when there are too many. Then it never comes back
- * under its id: otherwise a late repetition of OPEN would bring back an empty session, and a late repetition of an
- * applied command would be applied again. To tell such an OPEN from a new one it carries an index that its client knew
- * when it drew the id; one number, the highest such index of all sessions that have gone, settles it for ever.
+ * <p>A session is evicted when it has been idle for its timeout in log time, or when there are too many. Its id can
+ * never be reopened: a delayed duplicate OPEN would otherwise create an empty session, and a delayed duplicate command
+ * would be applied again. To detect this, an OPEN carries an index that the client knew when it chose the id. The table
+ * compares it with a single number, the highest such index of all evicted sessions.
  */
 final class Sessions {
     /** One session. */
@@ -241,7 +241,8 @@ final class Sessions {
                 long sequence = in.integer();
                 Stored stored = Stored.read(in);
                 if (sequence < session.floor || session.results.put(sequence, stored) != null) {
-                    throw new IllegalStateException("session " + session.id + " answers " + sequence + " twice");
+                    throw new IllegalStateException(
+                            "session " + session.id + " stores sequence " + sequence + " twice");
                 }
                 session.bytes += stored.bytes();
             }

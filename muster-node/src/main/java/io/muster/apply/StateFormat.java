@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The state of a group as bytes: sections with a name and a version, each of plain MessagePack values.
+ * The snapshot format of a group's state: named, versioned sections of plain MessagePack values.
  *
  * <pre>
  *  state    = section, section, section, section
@@ -29,9 +29,9 @@ import java.util.function.Consumer;
  *  answer   = int kind, int index, bin result
  * </pre>
  *
- * <p>All sections are there, in this order. What a replica does not know it refuses, since a part of the state that is
- * skipped is a replica that differs: a change of content is a new version. Equal states have equal bytes, as far as the
- * handler promises that.
+ * <p>All sections are required, in this order. A replica rejects anything unknown, because skipping part of the state
+ * would make it diverge; any change of content needs a new version. Equal states have equal bytes if the handler
+ * guarantees that.
  */
 final class StateFormat {
     private static final int VERSION = 1;
@@ -103,7 +103,7 @@ final class StateFormat {
             String found = in.string();
             if (!found.equals(name)) {
                 throw new UnreadableStateException(
-                        "after " + section + " comes section " + found + " instead of " + name
+                        "section " + found + " follows " + section + " instead of " + name
                                 + "; written by a newer version? upgrade this node",
                         null);
             }
@@ -138,7 +138,7 @@ final class StateFormat {
         }
     }
 
-    /** Bytes of any number as values of the MessagePack around them. */
+    /** Writes a byte stream as a sequence of MessagePack binary values. */
     private static final class ChunksOut extends OutputStream {
         private final Packer out;
 
@@ -160,7 +160,7 @@ final class StateFormat {
         }
     }
 
-    /** The way back. */
+    /** Reads the byte stream that {@link ChunksOut} wrote. */
     private static final class ChunksIn extends InputStream {
         private final Unpacker in;
         private byte[] chunk = new byte[0];

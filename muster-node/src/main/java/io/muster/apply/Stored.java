@@ -4,10 +4,10 @@ import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 
 /**
- * The answer that is kept for repetitions of a command.
+ * The result that is stored for retries of a command.
  *
  * @param kind {@link Applied.Kind#RESULT}, {@link Applied.Kind#KEY_CONFLICT} or {@link Applied.Kind#REJECTED}
- * @param index where it was given
+ * @param index the log index that produced it
  * @param result bytes of the result, never changed
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -33,6 +33,6 @@ record Stored(Applied.Kind kind, long index, byte[] result) {
                 return new Stored(kind, in.integer(), in.binary());
             }
         }
-        throw new IllegalStateException("an answer of kind " + code + "; written by a newer version?");
+        throw new IllegalStateException("unknown result kind " + code + "; written by a newer version?");
     }
 }

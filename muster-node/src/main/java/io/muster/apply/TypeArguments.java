@@ -6,7 +6,7 @@ import java.lang.reflect.TypeVariable;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Finds what a class says about the type parameters of an interface that it implements, however far up. */
+/** Resolves the type arguments that a class passes, directly or through its supertypes, to an interface. */
 final class TypeArguments {
     private static final Type[] ERASED = new Type[0];
 

@@ -26,11 +26,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's {@link StateMachine} as a handler of bytes, and the other way round for the caller. Codecs are built once,
- * from the types that the class gives for command and result.
+ * Adapts a typed {@link StateMachine} to a byte-level handler, and encodes commands and decodes results for callers.
+ * Codecs are built once from the declared command and result types.
  *
- * <p>A result is one byte, then the value (0) or the exception (1). What {@link #apply} is confined to, its caller is;
- * {@link #encode} and {@link #result} serve any number of threads.
+ * <p>A result is a tag byte followed by the value (0) or the exception (1). {@link #apply} is confined to the applier;
+ * {@link #encode} and {@link #result} are thread-safe.
  */
 public final class TypedStateMachine implements CommandHandler {
     private static final byte VALUE = 0;
@@ -150,7 +150,8 @@ public final class TypedStateMachine implements CommandHandler {
         }
         if (bytes.length == 0 || bytes[0] != FAILURE) {
             throw new ApplicationFailedException(
-                    machine.getClass().getName(), "its result has an unknown form; another version runs elsewhere?");
+                    machine.getClass().getName(),
+                    "its result has an unknown format; another node may run a different version");
         }
         throw switch (failures.decode(body)) {
             case Failure.Rebuilt(Throwable exception) -> TypedStateMachine.<RuntimeException>same(exception);

@@ -3,8 +3,8 @@ package io.muster.apply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that are no state of this group: damaged, foreign, or written by a newer version. What has been filled from
- * them is of no use.
+ * Thrown when a snapshot is damaged, belongs to another group or was written by a newer version. A state that was
+ * partly restored from it is unusable.
  */
 public final class UnreadableStateException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -1,12 +1,12 @@
 /**
- * What happens to a committed entry: repetitions are recognised, the command is applied once, its result is kept.
+ * Applies committed entries: detects duplicates, applies each command once and stores its result.
  *
- * <p>Everything here is a function of the log. There is no clock, no I/O and no thread; whoever calls owns the state
- * (on a node the applier of the group). The simulator runs the same classes. Numbers that replicas must agree on are
- * either constants of this package or stand in the entry itself, never in the configuration of a node: two nodes may be
- * configured differently for a while, and must still forget the same things at the same index.
+ * <p>Everything here is a function of the log, without clocks, I/O or threads. The caller owns the state; on a node
+ * that is the group's applier. The simulator runs the same classes. Values that replicas must agree on are constants or
+ * are stored in the entry, never taken from a node's configuration: nodes with different settings must still evict the
+ * same records at the same index.
  *
- * <p>Imports the core's entries, the API, the ports and the codec.
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.apply;

@@ -11,9 +11,10 @@ import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Method handles for members of user classes, made once; apart from the shapes, since handles throw {@code Throwable}.
+ * Cached method handles for the members of application classes. This class confines the handling of the
+ * {@code Throwable} that handles declare.
  *
- * <p>Each factory throws {@link InaccessibleObjectException} if the module of the class is closed to us.
+ * <p>Each factory throws {@link InaccessibleObjectException} if the class's module is not open to Muster.
  */
 final class Access {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
@@ -36,7 +37,7 @@ final class Access {
         Object make(@Nullable Object... arguments);
     }
 
-    /** A lookup that may fail; only inside this class. */
+    /** A reflective lookup that may fail. */
     private interface Find<A extends AccessibleObject> {
         MethodHandle handle(A member) throws IllegalAccessException;
     }

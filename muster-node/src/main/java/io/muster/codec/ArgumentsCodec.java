@@ -4,9 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of one method as an array by position. Immutable, for any number of threads.
- *
- * <p>Not by name: the method's id in the command already says how many there are and of which types.
+ * Encodes the arguments of one method as a positional array. Names are unnecessary, because the method id in the
+ * command determines the number and types of the arguments. Immutable and thread-safe.
  */
 public final class ArgumentsCodec {
     private final String where;

@@ -3,7 +3,7 @@ package io.muster.codec;
 import java.lang.reflect.Array;
 import org.jspecify.annotations.Nullable;
 
-/** An array of anything but bytes. */
+/** Encodes arrays other than {@code byte[]}. */
 record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object> {
     /** Room made before elements arrive; more follows them, so that a lie about the count costs nothing. */
     static final int TRUSTED = 1024;

@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The part of {@link ShapeBuilder} that looks into classes of the user: records, sealed types, plain classes. */
+/**
+ * The part of {@link ShapeBuilder} that builds shapes for application classes: records, sealed types and plain classes.
+ */
 final class ClassShapes {
     private final ShapeBuilder builder;
 
@@ -44,7 +46,7 @@ final class ClassShapes {
             return closed(raw, place);
         } catch (NoSuchMethodException e) {
             return builder.problem(
-                    CodecProblem.Kind.NO_CONSTRUCTOR, place, "a record without its constructor", "Compile it again");
+                    CodecProblem.Kind.NO_CONSTRUCTOR, place, "the record has no canonical constructor", "Recompile it");
         }
         return shape;
     }
@@ -82,7 +84,8 @@ final class ClassShapes {
                     builder.problem(
                             CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
                             place,
-                            "two fields " + members.get(i).name() + " in " + raw.getSimpleName() + " and its parents",
+                            "two fields " + members.get(i).name() + " in " + raw.getSimpleName()
+                                    + " and its superclasses",
                             "Rename one");
                 }
             }
@@ -111,8 +114,8 @@ final class ClassShapes {
                 builder.problem(
                         CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
                         place,
-                        variant.getName() + " and " + other.getName() + " have one simple name",
-                        "Rename one: the name tells them apart in the bytes");
+                        variant.getName() + " and " + other.getName() + " have the same simple name",
+                        "Rename one: the encoding identifies them by name");
             }
         }
         shape.complete(variants);
@@ -141,7 +144,7 @@ final class ClassShapes {
                         CodecProblem.Kind.OPEN_TYPE,
                         place,
                         permitted.getSimpleName() + ": " + e.getMessage(),
-                        "Bind its type variables through its parent");
+                        "Bind its type variables through its supertype");
             }
         }
     }

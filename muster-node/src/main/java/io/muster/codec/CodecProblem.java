@@ -1,7 +1,7 @@
 package io.muster.codec;
 
 /**
- * One reason why no codec can be built for a type.
+ * A reason why no codec can be built for a type.
  *
  * @param kind which rule is broken
  * @param path where, for example {@code Stock.receive: parameter order: Order.lines: List<Object>}

@@ -11,9 +11,9 @@ import java.util.ServiceLoader;
 import java.util.function.Predicate;
 
 /**
- * Builds codecs from generic signatures and says what cannot have one, with the path to it.
+ * Builds codecs from generic signatures, and reports each unsupported type with the path to it.
  *
- * <p>One instance per deployment, used by the thread that deploys; codecs that it built share the shapes of common
+ * <p>There is one instance per deployment, confined to the deploying thread. Its codecs share the shapes of common
  * types.
  */
 public final class Codecs {

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
-/** A collection as an array of its elements. */
+/** Encodes a collection as an array of its elements. */
 record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> kind, Shape<Object> inner)
         implements Shape<Collection<Object>> {
 

@@ -41,10 +41,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of collections and maps: what each declared type is read as, and whether it promises an order.
+ * The table of supported collection and map types: the class that each is decoded to, and whether it is ordered.
  *
- * <p>Order is a matter of the <em>declared</em> type, not of the object found there: a {@code Map} field may hold a
- * {@code HashMap} on one replica and the {@code LinkedHashMap} of a snapshot on another, and their digests must agree.
+ * <p>Order depends on the <em>declared</em> type, not on the instance. A {@code Map} field may hold a {@code HashMap}
+ * on one replica and a {@code LinkedHashMap} restored from a snapshot on another, and their digests must agree.
  */
 final class Containers {
     static final Map<Class<?>, Kind<Collection<Object>>> COLLECTIONS = new HashMap<>();
@@ -94,7 +94,7 @@ final class Containers {
         }
     };
 
-    /** What is special about a row. */
+    /** A special property of a container type. */
     enum Trait {
         /** The declared type promises an order that the digest must see. */
         ORDERED,
@@ -105,10 +105,10 @@ final class Containers {
     }
 
     /**
-     * One row.
+     * A supported container type.
      *
-     * @param make an empty container, with the comparator of the field's own instance if there is one
-     * @param type class of what it makes
+     * @param make creates an empty container, with the comparator of the field's own instance if there is one
+     * @param type the class of the created container
      */
     record Kind<C>(
             Function<@Nullable Comparator<Object>, C> make,

@@ -5,10 +5,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The arithmetic of digests: 64 bits, equal on every JVM.
+ * The 64-bit hash functions for state digests, which give the same result on every JVM.
  *
- * <p>Made to find replicas that drifted apart, not to resist someone who looks for collisions. {@code Object.hashCode}
- * is never used: it differs between two runs for enums and for classes without one of their own.
+ * <p>They detect diverged replicas and are not collision resistant. {@code Object.hashCode} is never used, because it
+ * differs between runs for enums and for classes that do not override it.
  */
 final class Digests {
     static final long NIL = 0x6d75737465726e69L;

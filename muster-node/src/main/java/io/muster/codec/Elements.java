@@ -3,9 +3,8 @@ package io.muster.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection holds, gathered some at a time and looked at in a row before it is written. Most of the time that a
- * large collection takes is waiting for memory, where its elements lie anywhere; so they are fetched side by side, and
- * a million entries take little more than half the time.
+ * Prefetches the elements of a collection in batches before they are encoded. Encoding a large collection is dominated
+ * by cache misses; overlapping them cuts the time for a million entries almost in half.
  */
 final class Elements {
     private static final int AT_ONCE = 128;

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Enum constants by name, so that inserting one changes nothing for the others. */
+/** Encodes enum constants by name, so that inserting a constant does not affect the others. */
 @SuppressWarnings("EnumOrdinal") // an index into our own arrays, never written
 final class EnumShape<E extends Enum<E>> implements Shape<E> {
     private final Class<E> type;

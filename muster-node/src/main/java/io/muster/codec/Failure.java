@@ -1,10 +1,10 @@
 package io.muster.codec;
 
-/** What a decoded exception has become. */
+/** A decoded exception. */
 public sealed interface Failure permits Failure.Rebuilt, UnknownFailure {
 
     /**
-     * An exception of its own type, without the stack and the cause of the original.
+     * An exception rebuilt with its own type, without the original stack trace and cause.
      *
      * @param exception the exception
      */

@@ -14,12 +14,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a method may throw, as {@code [class name, message or nil, {field: value, ...} or nil]}. Immutable, for any
- * number of threads.
+ * Encodes the exceptions of a method as {@code [class name, message or nil, {field: value, ...} or nil]}. Immutable and
+ * thread-safe.
  *
- * <p>An exception of a write is its result, so its bytes must be the same on every replica: no stack traces, no
- * causes, no text that the JVM makes up ({@link FailureText}). Classes are looked up in a closed registry, made at
- * deployment; a name that is not in it stays a name.
+ * <p>The exception of a write is its result, so its bytes must be the same on every replica. They contain no stack
+ * trace, no cause and no JVM-generated text (see {@link FailureText}). Classes are looked up in a closed registry built
+ * at deployment; any other name is never loaded.
  */
 public final class FailureCodec {
     private static final List<Class<?>> COMMON = List.of(

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One exception class of the registry: its fields, and how to build it again.
+ * A registered exception class, with its fields and the constructor that rebuilds it.
  *
- * <p>In this order: the constructor whose parameters all have the name and type of a field (or are called {@code
- * message}, or are the cause) and that takes most fields; {@code (String, Throwable)}; {@code (String)}; {@code ()}.
- * Fields that the constructor did not take are set afterwards.
+ * <p>The preferred constructor is the one that takes the most fields among those whose parameters all match a field by
+ * name and type, are named {@code message}, or are the cause. The fallbacks are {@code (String, Throwable)},
+ * {@code (String)} and {@code ()}, in that order. The remaining fields are set afterwards.
  */
 final class FailureType {
     private static final int MESSAGE = -1;
@@ -70,7 +70,7 @@ final class FailureType {
             problems.add(new CodecProblem(
                     CodecProblem.Kind.NO_CONSTRUCTOR,
                     place.path(),
-                    "no constructor to rebuild it with, it will arrive as ApplicationFailedException",
+                    "no constructor can rebuild it, so it will arrive as ApplicationFailedException",
                     "Add (String), or one whose parameters are named like the fields, compiled with -parameters"));
         }
         return new FailureType(type, new Members(type.getSimpleName(), members), rebuilders);

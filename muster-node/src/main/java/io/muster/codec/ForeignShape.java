@@ -2,7 +2,7 @@ package io.muster.codec;
 
 import io.muster.spi.ValueCodec;
 
-/** A type that a {@link ValueCodec} of the application looks after: its bytes as they are. */
+/** Encodes a type with the application's {@link ValueCodec}, storing its bytes unchanged. */
 record ForeignShape(ValueCodec<Object> codec) implements Shape<Object> {
 
     @SuppressWarnings("unchecked")

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which kind of collection stands somewhere in a state, where its reader would make another one: behind a {@code Map}
- * may be a {@code TreeMap}, and a write that relies on its order must find one again. Arguments and results go without:
- * for them the declared type says everything.
+ * Records the concrete class of a collection in a snapshot where the decoder would otherwise create another one. For
+ * example, a {@code Map} field may hold a {@code TreeMap} whose order later writes rely on. Arguments and results carry
+ * no form; their declared type decides.
  *
  * <pre>
  *  collection  {str form: [value, ...]}
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *  form        simple name of a class of the JDK, with "-reversed" or "-caseless" for these two orders
  * </pre>
  *
- * <p>Collections of other classes, and those that never change, go without a form, too. Other comparators cannot be
- * written: they are there again only where a constructor makes them.
+ * <p>Collections of other classes and immutable collections have no form either. Other comparators cannot be encoded;
+ * they are restored only if a constructor creates them.
  */
 final class Forms {
     private static final Map<String, Containers.Kind<Collection<Object>>> COLLECTIONS = new HashMap<>();
@@ -48,7 +48,7 @@ final class Forms {
         }
     };
 
-    /** How a sorted collection compares. */
+    /** The comparator of a sorted collection. */
     private enum Order {
         NATURAL("", null),
         REVERSED("-reversed", Collections.reverseOrder()),
@@ -119,14 +119,14 @@ final class Forms {
         if (known && order == Order.OWN) {
             throw new NotEncodableException(
                     "",
-                    "a " + name + " with a comparator of its own, which nobody could make again",
-                    "Hold it in a field whose class makes it in its constructor, or use natural or reverse order");
+                    "a " + name + " with a custom comparator, which cannot be restored",
+                    "Keep it in a field that the constructor initializes, or use natural or reverse order");
         }
         if (!known && BEHAVES.get(type)) {
             throw new NotEncodableException(
                     "",
-                    "a " + type.getName() + ", which changes what its parent does, and which nobody could make again",
-                    "Hold it in a field whose class makes it in its constructor, or do in the write what it does");
+                    "a " + type.getName() + ", which overrides its superclass and cannot be restored",
+                    "Keep it in a field that the constructor initializes, or move its logic into the write");
         }
         return known ? name + order.suffix : null;
     }
@@ -173,6 +173,6 @@ final class Forms {
                 return kind.make().apply((Comparator<Object>) order.comparator);
             }
         }
-        throw in.malformed("no collection is a " + form + "; written by a newer version?");
+        throw in.malformed("unknown collection form " + form + "; written by a newer version?");
     }
 }

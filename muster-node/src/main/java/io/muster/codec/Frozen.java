@@ -10,10 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state as it is at one moment, so that it can be written on another thread while it changes. Of a large collection
- * whose elements cannot change only the elements are held, and packed when the state is written; everything else is
- * packed at once. So a moment takes the time to look at each element once, and none at all for a {@link
- * io.muster.LargeMap}.
+ * A point-in-time capture of a state, which another thread can write while the state changes. For a large collection of
+ * immutable elements it keeps only references and encodes them later; everything else is encoded immediately. Capturing
+ * therefore visits each element once, and none of a {@link io.muster.LargeMap}.
  */
 public final class Frozen implements StateWriter {
     /** Fewer elements are packed as fast as they are held. */
@@ -89,7 +88,7 @@ public final class Frozen implements StateWriter {
         out.flush();
     }
 
-    /** Keeps what is packed at once. */
+    /** Buffers the parts that are encoded immediately. */
     private final class Packed extends OutputStream {
         @Override
         public void write(int value) throws IOException {

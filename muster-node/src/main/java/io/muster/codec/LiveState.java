@@ -9,17 +9,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one object, written out and read back in place: others hold the object, and perhaps its collections.
+ * Saves the fields of one object and restores them in place, because other code holds references to the object and
+ * possibly to its collections.
  *
- * <p>It remembers what the constructor made. Bytes are read into that, so that a {@code TreeMap} with its comparator
- * stays one, whatever a command has put into the field since; and a field that the bytes do not mention gets what it
- * had then. Both are what a replica has that applies the whole log from its beginning.
+ * <p>It remembers the values that the constructor created and restores into them. A {@code TreeMap} thus keeps its
+ * comparator, whatever a command has since assigned to the field, and a field missing from the snapshot gets its
+ * initial value. Both match a replica that replays the whole log.
  *
  * <pre>
  *  [str field id, ...], value, ...
  * </pre>
  *
- * <p>Confined to whoever changes the object.
+ * <p>Confined to the thread that modifies the object.
  */
 public final class LiveState {
     private static final int NONE = -1;
@@ -94,7 +95,7 @@ public final class LiveState {
             ids.add(in.string());
         }
         if (new HashSet<>(ids).size() < count) {
-            throw in.malformed("a field stands there twice: " + ids);
+            throw in.malformed("a field occurs twice: " + ids);
         }
         in.beExact();
         for (int place : places(ids)) {

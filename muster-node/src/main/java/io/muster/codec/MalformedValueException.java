@@ -3,10 +3,11 @@ package io.muster.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that are not a value of the expected type: cut short, too deep, of another kind, or refused by a constructor.
+ * Thrown when bytes are not a value of the expected type: truncated, nested too deeply, of another type, or rejected by
+ * a constructor.
  *
- * <p>They come from another version, a damaged file or an attacker. {@link #position()} is the offset of the byte at
- * which reading stopped.
+ * <p>Such bytes come from another version, a damaged file or an attacker. {@link #position()} is the offset at which
+ * decoding stopped.
  */
 public final class MalformedValueException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -35,7 +36,7 @@ public final class MalformedValueException extends RuntimeException {
             return new MalformedValueException(place + ": " + known.getMessage(), known.position, known.getCause());
         }
         return new MalformedValueException(
-                place + ": at byte " + in.position() + ": refused by its type: " + e, in.position(), e);
+                place + ": at byte " + in.position() + ": rejected by its type: " + e, in.position(), e);
     }
 
     /** Offset of the offending byte from the start of the value. */

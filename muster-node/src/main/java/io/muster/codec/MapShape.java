@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A map as a map; keys may be of any type. */
+/** Encodes a map as a MessagePack map, with keys of any type. */
 record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Shape<Object> key, Shape<Object> inner)
         implements Shape<Map<Object, Object>> {
 

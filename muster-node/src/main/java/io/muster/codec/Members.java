@@ -6,16 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The named parts of a record or class, written as a map and found by name; apart, since records, classes and
- * exceptions share it.
- */
+/** Encodes the named members of a record, class or exception as a map, and decodes them by name. */
 final class Members {
     private final String owner;
     private final Member[] list;
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    /** One part: its name, how to reach it, and its shape. */
+    /** A member's name, accessors and shape. */
     record Member(
             String name, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
         Member(String name, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
@@ -23,7 +20,7 @@ final class Members {
         }
     }
 
-    /** A name as bytes and as digest. */
+    /** The encoded form and the digest of a name. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Packed(byte[] bytes, long digest) {}
 
@@ -104,7 +101,7 @@ final class Members {
             if (index < 0) {
                 in.skip();
             } else if (seen[index]) {
-                throw in.malformed(owner + "." + list[index].name() + " stands there twice");
+                throw in.malformed(owner + "." + list[index].name() + " occurs twice");
             } else {
                 Member member = list[index];
                 seen[index] = true;

@@ -3,11 +3,13 @@ package io.muster.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type or a value cannot be encoded; nothing has left the caller.
+ * Thrown when a type or value cannot be encoded; nothing has been sent.
  *
- * <p>At deployment it names a type that no codec can be built for, at run time a value that breaks a rule which no
- * type can express: a cycle, a lone surrogate, a subclass that is not declared. In both cases {@link #path()} says
- * where.
+ * <p>At deployment it names an unsupported type. At run time it names a value that breaks a rule that types cannot
+ * express: a cycle, a lone surrogate or an undeclared subclass. {@link #path()} gives the location.
+ *
+ * <p>If the result of a command cannot be encoded, this exception is stored as the result. Its run-time messages are
+ * therefore replicated data and must be the same in every version.
  */
 public final class NotEncodableException extends RuntimeException {
     private static final long serialVersionUID = 1L;

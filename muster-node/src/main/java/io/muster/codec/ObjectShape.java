@@ -3,7 +3,7 @@ package io.muster.codec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A plain class by field name: made by its no-argument constructor, then filled. */
+/** Encodes a plain class by field name. Decoding calls the no-argument constructor and then sets the fields. */
 final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
     private Members members;
@@ -57,7 +57,7 @@ final class ObjectShape implements Shape<Object> {
         try {
             made = maker.make();
         } catch (RuntimeException e) {
-            throw new MalformedValueException(position, "no " + type.getSimpleName() + " can be made: " + e, e);
+            throw new MalformedValueException(position, "cannot instantiate " + type.getSimpleName() + ": " + e, e);
         }
         @Nullable Object[] values = members.read(in, made);
         for (int i = 0; i < values.length; i++) {

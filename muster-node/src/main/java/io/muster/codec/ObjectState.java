@@ -11,11 +11,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The state fields of a kind of objects, found once at deployment. Immutable; whoever asks for a digest sees to it
- * that nobody changes the object meanwhile.
+ * The state fields of a class, discovered once at deployment. Immutable. A caller that computes a digest must prevent
+ * concurrent changes to the object.
  *
- * <p>A final field of a type that cannot change (a number, a string, an enum, a record of those) is a constant, not
- * state.
+ * <p>A final field of an immutable type (a number, string, enum or record of those) is a constant, not state.
  */
 public final class ObjectState {
     private final Class<?> type;

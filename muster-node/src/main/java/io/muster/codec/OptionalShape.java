@@ -9,7 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code Optional} and its primitive kin: nil, or the value itself, so a field may become optional later.
+ * Encodes {@code Optional} and its primitive variants as nil or the bare value, so that a field can become optional
+ * later.
  *
  * @param unwrap from the optional to its value, or null
  * @param wrap from a value to the optional

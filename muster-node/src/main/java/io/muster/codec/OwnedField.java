@@ -40,7 +40,8 @@ record OwnedField(Resolved owner, Field field) {
                 builder.problem(
                         CodecProblem.Kind.NOT_ENCODABLE,
                         place,
-                        type.raw().getSimpleName() + " extends " + at.raw().getName() + ", whose content is closed",
+                        type.raw().getSimpleName() + " extends " + at.raw().getName()
+                                + ", whose fields are inaccessible",
                         "Hold it in a field instead of extending it");
                 break;
             }
@@ -59,7 +60,7 @@ record OwnedField(Resolved owner, Field field) {
                 builder.problem(
                         CodecProblem.Kind.OPEN_TYPE,
                         place,
-                        "parent of " + at + ": " + e.getMessage(),
+                        "superclass of " + at + ": " + e.getMessage(),
                         "Name every type argument");
                 break;
             }

@@ -14,13 +14,13 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes MessagePack values, one after another, into a growing array or through a small one into a stream.
+ * Writes MessagePack values to a growing array, or through a small buffer to a stream.
  *
- * <p>Our own, since the codec needs nothing but these few formats and one array per value; decision 0004 tells more.
- * Every number takes its shortest form. Containers that hold values of the user are opened by {@link #array} or {@link
- * #map} and closed by {@link #end}, which is how depth is counted; fixed small groups of numbers are a {@link #tuple}.
+ * <p>Muster has its own encoder because the codec needs only a few formats and one array per value; see decision 0004.
+ * Numbers use their shortest form. Containers of application values are opened with {@link #array} or {@link #map} and
+ * closed with {@link #end}, which tracks the depth. A small fixed group of numbers is a {@link #tuple}.
  *
- * <p>Confined to one thread, used for one value. After an exception its content means nothing.
+ * <p>An instance is confined to one thread and writes one value. Its content is undefined after an exception.
  */
 public final class Packer {
     /** Containers inside one another, at most; a cycle ends here. */

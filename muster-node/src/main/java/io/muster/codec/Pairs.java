@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values of a map as they were at one moment, to be gone through and nothing else: the cheapest copy. */
+/** A cheap point-in-time copy of a map's keys and values that supports only iteration. */
 final class Pairs extends AbstractMap<Object, Object> {
     /** Keys and values in turn. */
     private final @Nullable Object[] content;

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user's {@code save} and {@code load} write and read.
+ * Implements {@link SnapshotOut} and {@link SnapshotIn} for an application's {@code save} and {@code load}.
  *
  * <pre>
  *  parts   = part, part, ... nil
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *  2 entries   true, key, value, true, key, value, ... false
  * </pre>
  *
- * <p>Codecs are built when a type is first asked for; the trial at the start asks for all that are written then.
+ * <p>Codecs are built on first use; the trial snapshot at startup builds those of all types that it writes.
  *
- * <p>In a {@link Frozen} state the entries of a {@link LargeMap} wait, if they cannot change. Nothing else does: what a
- * user hands over may be a view that makes its elements as it goes, and more of them than memory holds.
+ * <p>In a {@link Frozen} state, only the immutable entries of a {@link LargeMap} are encoded later. Anything else may
+ * be a lazy view with more elements than fit in memory, so it is encoded immediately.
  */
 public final class Parts {
     private static final int VALUE = 0;
@@ -158,7 +158,7 @@ public final class Parts {
             }
             if (in.integer() != kind) {
                 throw new IllegalStateException(
-                        where + ": load reads '" + name + "' by another method than the one that wrote it");
+                        where + ": load reads '" + name + "' with a different method than the one that wrote it");
             }
         }
 

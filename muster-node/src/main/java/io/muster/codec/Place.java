@@ -1,7 +1,7 @@
 package io.muster.codec;
 
 /**
- * Where in a signature a builder is.
+ * A location within a signature, for problem reports.
  *
  * @param path names from the outside in, joined by ": "
  * @param declared the type as it is declared there

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A record by component name; read through its canonical constructor, so its checks count. */
+/** Encodes a record by component name. Decoding calls the canonical constructor, so its validation applies. */
 final class RecordShape implements Shape<Object> {
     private final String name;
     private Members members;
@@ -36,7 +36,7 @@ final class RecordShape implements Shape<Object> {
         try {
             return maker.make(values);
         } catch (RuntimeException e) {
-            throw new MalformedValueException(position, "refused by the constructor of " + name + ": " + e, e);
+            throw new MalformedValueException(position, "rejected by the constructor of " + name + ": " + e, e);
         }
     }
 

@@ -10,13 +10,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
-/** Types that have no encoding by decision, each with what to use instead. */
+/** The types that are deliberately unsupported, each with a recommended alternative. */
 final class Refusals {
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
 
     private Refusals() {}
 
-    /** Why a type is refused, and what to do. */
+    /** Why a type is unsupported, and what to use instead. */
     record Refusal(CodecProblem.Kind kind, String reason, String advice) {}
 
     /** Whether a class belongs to the Java platform, whose private fields are not ours to read. */
@@ -28,16 +28,14 @@ final class Refusals {
     /** Asked only for types without a row of their own. */
     static @Nullable Refusal of(Class<?> type) {
         if (Throwable.class.isAssignableFrom(type)) {
-            return closed(type, "Throw it, or pass its message; a value cannot hold a stack");
+            return closed(type, "Throw it, or pass its message; a value cannot hold a stack trace");
         }
         if (!isPlatform(type)) {
             return null;
         }
         if (type == Object.class) {
             return new Refusal(
-                    CodecProblem.Kind.OPEN_TYPE,
-                    "Object stands for any type",
-                    "Declare the type that is meant, or a sealed one");
+                    CodecProblem.Kind.OPEN_TYPE, "Object can be any type", "Declare the actual type, or a sealed one");
         }
         String advice = advice(type);
         if (advice != null) {
@@ -73,7 +71,7 @@ final class Refusals {
             return "Collect it into a List";
         }
         if (type == Class.class) {
-            return "Use an enum or a string: no class is ever loaded because bytes name it";
+            return "Use an enum or a string: classes are never loaded by a name from encoded data";
         }
         if (Thread.class.isAssignableFrom(type)
                 || Executor.class.isAssignableFrom(type)

@@ -13,16 +13,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed type: a class and what its type variables stand for; of an array, what its elements are.
+ * A fully resolved generic type: a class with its type arguments, or an array with its element type.
  *
- * <p>Our own value, since two implementations of {@link ParameterizedType} need not be equal, and codecs are found by
- * it.
+ * <p>It is the lookup key for codecs, because different implementations of {@link ParameterizedType} need not be equal.
  */
 record Resolved(Class<?> raw, List<Resolved> arguments) {
-    /** Type arguments inside one another, at most: a recursive generic class may otherwise grow without end. */
+    /** Type arguments inside one another, at most: a recursive generic class may otherwise expand infinitely. */
     private static final int NESTING_MAX = 16;
 
-    /** Why a type is not closed; caught inside this package. */
+    /** Thrown when a type cannot be fully resolved; caught within this package. */
     static final class OpenTypeException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -40,7 +39,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
                     case TypeVariable<?> variable -> {
                         Resolved bound = scope.get(variable);
                         if (bound == null) {
-                            throw new OpenTypeException("type variable " + variable + " stands for any type");
+                            throw new OpenTypeException("type variable " + variable + " can be any type");
                         }
                         yield bound;
                     }
@@ -48,7 +47,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
                     default -> throw new OpenTypeException("unknown kind of type " + type);
                 };
         if (resolved.nesting() > NESTING_MAX) {
-            throw new OpenTypeException("type arguments grow without end");
+            throw new OpenTypeException("type arguments expand infinitely");
         }
         return resolved;
     }
@@ -80,7 +79,7 @@ record Resolved(Class<?> raw, List<Resolved> arguments) {
             throws OpenTypeException {
         Type upper = type.getUpperBounds()[0];
         if (type.getLowerBounds().length > 0 || upper == Object.class) {
-            throw new OpenTypeException("wildcard " + print(type) + " stands for any type");
+            throw new OpenTypeException("wildcard " + print(type) + " can be any type");
         }
         return of(upper, scope);
     }

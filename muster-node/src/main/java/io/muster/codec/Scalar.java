@@ -8,7 +8,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type without parts of its own.
+ * The shape of a type that has no components.
  *
  * @param zero the value of a missing primitive; null for all reference types
  * @param constant whether its values are immutable

@@ -9,10 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The table of scalars: primitives, wrappers, strings, bytes, big numbers; those of java.time are in {@link
- * TimeScalars}.
- */
+/** The shapes of primitives, wrappers, strings, byte arrays and big numbers. {@link TimeScalars} covers java.time. */
 final class Scalars {
     /** What nothing is: {@code void} and {@code Void}. */
     static final Shape<Object> NOTHING = new Scalar<>(

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How values of one Java type are written, read and digested: a node of the tree that {@link Codecs} builds.
+ * Encodes, decodes and digests the values of one Java type. Shapes form the tree that {@link Codecs} builds.
  *
  * <pre>
  *  Java                                     MessagePack
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *  a ValueCodec's type                      bin
  * </pre>
  *
- * <p>{@code write}, {@code read} and {@code digest} never see null or nil; {@link #put}, {@link #take} and {@link
- * #fold} do. All are called with the depth of the value, so that a cycle ends before the stack does.
+ * <p>{@link #put}, {@link #take} and {@link #fold} handle null and nil; {@code write}, {@code read} and {@code digest}
+ * never see them. All track the depth of the value, so a cycle is detected before the stack overflows.
  *
  * @param <T> type of the values
  */

@@ -17,8 +17,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the shapes of one request, collecting what stands in their way; used once, and thrown away if it found
- * problems, so that no half-built shape is ever shared.
+ * Builds the shapes for one request and collects problems. It is used once and discarded if it finds any, so an
+ * incomplete shape is never shared.
  */
 final class ShapeBuilder {
     private static final int TYPES_MAX = 10_000;
@@ -104,7 +104,7 @@ final class ShapeBuilder {
             problem(
                     CodecProblem.Kind.NOT_ENCODABLE,
                     place,
-                    key + " has no natural order, and comparators do not travel",
+                    key + " has no natural order, and comparators cannot be encoded",
                     "Let " + key + " implement Comparable, or use a List or a LinkedHashMap");
         }
     }

@@ -4,7 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
-/** One field of an object's state: its id, how to reach it, and its codec. */
+/** A state field of an object, with its id, accessors and codec. */
 public final class StateField {
     private final String id;
     private final long idDigest;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The stream under a {@link Packer} or {@link Unpacker} failed: trouble of a disk or a peer, and no fault of the value,
- * so nothing on the way up may call it one.
+ * Thrown when the stream under a {@link Packer} or {@link Unpacker} fails. The cause is a disk or a peer, so callers
+ * must not report it as an invalid value.
  */
 final class StreamFailedException extends UncheckedIOException {
     private static final long serialVersionUID = 1L;

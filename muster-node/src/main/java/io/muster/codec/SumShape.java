@@ -4,9 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * A sealed type: {@code [simple name of the permitted class, body]}; the names are a closed list, made at deployment.
- */
+/** Encodes a sealed type as {@code [simple name of the permitted class, body]}. The names are fixed at deployment. */
 final class SumShape implements Shape<Object> {
     private final String name;
     private final Map<Class<?>, Variant> byClass = new HashMap<>();

@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The java.time rows of the table: numbers in a tuple, zones by id.
+ * The shapes of the java.time types, which are encoded as tuples of numbers, with zones by id.
  *
- * <p>The constructors of java.time check ranges themselves; what they throw for hostile numbers is turned into
- * {@link MalformedValueException} by {@link TypeCodec}.
+ * <p>The java.time factories check ranges; {@link TypeCodec} converts their exceptions to
+ * {@link MalformedValueException}.
  */
 final class TimeScalars {
     private TimeScalars() {}

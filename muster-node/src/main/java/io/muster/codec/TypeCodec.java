@@ -5,8 +5,7 @@ import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Codec of one Java type, built once at deployment by {@link Codecs#of(Type, String)}. Immutable, for any number of
- * threads.
+ * The codec of one Java type, built at deployment by {@link Codecs#of(Type, String)}. Immutable and thread-safe.
  *
  * @param <T> the type
  */

@@ -3,7 +3,7 @@ package io.muster.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exception whose type is not in the registry, or could not be rebuilt: what is known of it.
+ * The class name and message of an exception that is not registered or could not be rebuilt.
  *
  * @param className binary name of its class; never loaded
  * @param message its message

@@ -13,13 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads MessagePack values from an array or a stream, trusting nothing.
+ * Reads untrusted MessagePack values from an array or a stream.
  *
- * <p>A length is compared with the bytes that remain before anything is allocated, and an element count too, since each
- * element takes at least one byte. How much a stream holds is not known, so there room is made only as bytes arrive.
- * Containers are counted like in {@link Packer}: what could be written can be read.
+ * <p>Lengths and element counts are checked against the remaining bytes before anything is allocated; each element
+ * takes at least one byte. The size of a stream is unknown, so buffers grow only as bytes arrive. Depth is counted as
+ * in {@link Packer}, so everything that can be written can be read.
  *
- * <p>Confined to one thread, used for one value.
+ * <p>An instance is confined to one thread and reads one value.
  */
 public final class Unpacker {
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);

@@ -1,16 +1,17 @@
 /**
- * The typed codec: arguments, results, exceptions and state of replicated beans as MessagePack.
+ * The typed MessagePack codec for the arguments, results, exceptions and state of replicated beans.
  *
- * <p>{@link io.muster.codec.Codecs} reads generic signatures once, at deployment, and builds a tree of shapes for
- * each; after that nothing is discovered, and no class is ever loaded because bytes name it. What cannot be encoded is
- * reported with its path before the first call. The format is drawn in {@link io.muster.codec.Shape} and is plain
- * MessagePack without extension types, so any MessagePack tool can read it.
+ * <p>{@link io.muster.codec.Codecs} reads generic signatures once, at deployment, and builds a tree of shapes for each.
+ * Nothing is discovered later, and no class is loaded by a name from encoded data. Unsupported types are reported with
+ * their path before the first call. {@link io.muster.codec.Shape} documents the format, which uses no extension types,
+ * so any MessagePack tool can read it.
  *
- * <p>Bytes are taken for hostile: lengths and depth are checked before anything is allocated, and what does not fit
- * ends as {@link io.muster.codec.MalformedValueException}, never as an {@code Error}.
+ * <p>Input is untrusted. Lengths and depth are checked before allocation, and invalid input causes a
+ * {@link io.muster.codec.MalformedValueException}, never an {@code Error}.
  *
- * <p>Threads: {@code Codecs} is used by the one thread that deploys; what it builds is immutable and shared by all.
- * Imports: the JDK and {@code io.muster.spi}.
+ * <p>{@code Codecs} is confined to the deploying thread; the codecs that it builds are immutable and shared.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.codec;

@@ -4,81 +4,69 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one client has seen: for each group the last position in the log that it wrote or read. A read at level SESSION
- * is answered by a state that is at least as far, on whatever node it is made, so a client sees its own writes and
- * never goes back.
+ * The highest log index that one client has written or read in each group. On any node, a read at level {@code SESSION}
+ * sees a state at least that recent, which gives the client read-your-writes and monotonic reads.
  *
- * <p>{@link io.muster.Group#in} makes calls that belong to a session. In a container, inject it: during a request it is
- * the session of that request. To go on elsewhere, take its {@link #text()} along. Safe for many threads.
+ * <p>Use {@link io.muster.Group#in} to make calls within a session. In a container, inject this type to get the session
+ * of the current request. To continue a session elsewhere, pass on its {@link #text()}. This interface is thread-safe.
  */
 public interface ClientSession {
-    /** Most groups that {@link #text()} tells of: those that were used last. */
+    /** The maximum number of groups in {@link #text()}; the most recently used are included. */
     int GROUPS_MAX = 32;
 
-    /** Longest text that {@link #join} takes. */
+    /** The maximum length of the text that {@link #join} accepts. */
     int LENGTH_MAX = GROUPS_MAX * (SessionToken.LENGTH_MAX + 1);
 
-    /**
-     * Begins a session that has not seen anything.
-     *
-     * @return a new one
-     */
+    /** {@return a new, empty session} */
     static ClientSession begin() {
         return new Positions();
     }
 
     /**
-     * The last position that this client has seen in a group, whatever cluster it is of.
+     * {@return the last position that this client has seen in a group, in whichever cluster, or empty if there is none}
      *
      * @param group name of the group
-     * @return empty if it has seen nothing
      */
     Optional<SessionToken> token(String group);
 
     /**
-     * The last position that this client has seen in a group.
+     * {@return the last log index that this client has seen in a group, or 0 if there is none}
      *
      * @param group name of the group
-     * @return index in the log, 0 if it has seen nothing
      */
     default long index(String group) {
         return token(group).map(SessionToken::index).orElse(0L);
     }
 
-    /**
-     * All positions that this client has seen.
-     *
-     * @return one for each group, the group that was used last at the end
-     */
+    /** {@return one position per group, with the most recently used group last} */
     List<SessionToken> tokens();
 
     /**
-     * Notes that this client has seen a position. Positions never go back.
+     * Records that this client has seen a position. A recorded position never decreases.
      *
-     * @param token where
+     * @param token the position
      * @throws SessionTokenException if the session has seen the same group in another cluster
      */
     void saw(SessionToken token);
 
     /**
-     * Forgets a group, as if this client had never used it: after a refusal, since the same position is refused again.
+     * Removes the position of a group. Call this after the position was rejected, because it would be rejected again.
      *
      * @param group name of the group
      */
     void forget(String group);
 
     /**
-     * Forgets a position, unless another thread of this client has put a new one in its place meanwhile.
+     * Removes a position, unless another thread has replaced it in the meantime.
      *
-     * @param token what {@link #token} gave
+     * @param token a position returned by {@link #token}
      */
     void forget(SessionToken token);
 
     /**
-     * The session as text: tokens with dots between them.
+     * Encodes this session as tokens separated by dots.
      *
-     * @return at most {@value #LENGTH_MAX} characters, all of them fit for headers and cookies; empty if it has seen
-     *     nothing
+     * @return at most {@value #LENGTH_MAX} characters that are safe in headers and cookies; empty for an empty session
      */
     default String text() {
         List<SessionToken> all = tokens();
@@ -90,14 +78,14 @@ public interface ClientSession {
     }
 
     /**
-     * Goes on where another session was.
+     * Merges an encoded session into this one.
      *
-     * @param text what {@link #text()} gave there; empty for nothing
-     * @throws SessionTokenException if it is something else
+     * @param text the {@link #text()} of another session; may be empty
+     * @throws SessionTokenException if the text is malformed
      */
     default void join(String text) {
         if (text.length() > LENGTH_MAX) {
-            throw new SessionTokenException(text.length() + " characters are too many");
+            throw new SessionTokenException("too long: " + text.length() + " characters");
         }
         if (!text.isBlank()) {
             for (String token : text.strip().split("\\.", -1)) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A session in memory. One short lock: a client rarely does two things at once. */
+/** The in-memory {@link ClientSession}. One lock suffices, because a client rarely makes concurrent calls. */
 final class Positions implements ClientSession {
     private final Map<String, SessionToken> byGroup = new LinkedHashMap<>();
 
@@ -24,7 +24,7 @@ final class Positions implements ClientSession {
         SessionToken before = byGroup.get(token.group());
         if (before != null && !before.cluster().equals(token.cluster())) {
             throw new SessionTokenException("group " + token.group() + " of cluster " + token.cluster()
-                    + " after the same one of cluster " + before.cluster());
+                    + " was already seen in cluster " + before.cluster());
         }
         // to the end: the groups that were used last are those that travel
         byGroup.remove(token.group());

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How one read is made. Immutable. */
+/** The consistency level and timeout of a read. Instances are immutable. */
 public final class ReadOptions {
     private final Consistency level;
     private final Duration timeout;
@@ -13,7 +13,7 @@ public final class ReadOptions {
 
     private ReadOptions(Consistency level, Duration timeout, @Nullable Duration maxStaleness) {
         if (timeout.isNegative()) {
-            throw new IllegalArgumentException("timeout " + timeout + " of a read: give a duration");
+            throw new IllegalArgumentException("timeout " + timeout + " of a read: it must not be negative");
         }
         this.level = level;
         this.timeout = timeout;
@@ -21,59 +21,45 @@ public final class ReadOptions {
     }
 
     /**
-     * A read at any level but {@link Consistency#BOUNDED}.
+     * {@return options for a read at any level except {@link Consistency#BOUNDED}}
      *
-     * @param level how fresh the state must be
-     * @param timeout deadline of the wait for it
-     * @return the options
-     * @throws IllegalArgumentException for a bounded read, which needs its bound: see {@link #bounded}
+     * @param level the consistency level
+     * @param timeout the maximum time to wait for that level
+     * @throws IllegalArgumentException if the level is {@code BOUNDED}; use {@link #bounded} instead
      */
     public static ReadOptions of(Consistency level, Duration timeout) {
         if (level == Consistency.BOUNDED) {
             throw new IllegalArgumentException(
-                    "BOUNDED needs its bound: use ReadOptions.bounded(maxStaleness, timeout)");
+                    "BOUNDED needs a staleness bound: use ReadOptions.bounded(maxStaleness, timeout)");
         }
         return new ReadOptions(level, timeout, null);
     }
 
     /**
-     * A read at level {@link Consistency#BOUNDED}.
+     * {@return options for a read at level {@link Consistency#BOUNDED}}
      *
-     * @param maxStaleness how old the state may be when the answer is ready; positive
-     * @param timeout deadline of the wait for it
-     * @return the options
+     * @param maxStaleness the maximum age of the state when the result is ready; positive
+     * @param timeout the maximum time to wait for such a state
      */
     public static ReadOptions bounded(Duration maxStaleness, Duration timeout) {
         if (maxStaleness.isZero() || maxStaleness.isNegative()) {
             throw new IllegalArgumentException(
-                    "maxStaleness " + maxStaleness + ": give a positive duration, or read at level LINEARIZABLE");
+                    "maxStaleness " + maxStaleness + ": use a positive duration, or read at level LINEARIZABLE");
         }
         return new ReadOptions(Consistency.BOUNDED, timeout, maxStaleness);
     }
 
-    /**
-     * How fresh the state must be.
-     *
-     * @return the level
-     */
+    /** {@return the consistency level} */
     public Consistency level() {
         return level;
     }
 
-    /**
-     * Deadline of the wait.
-     *
-     * @return not negative
-     */
+    /** {@return the maximum time to wait, which is not negative} */
     public Duration timeout() {
         return timeout;
     }
 
-    /**
-     * How old the state may be.
-     *
-     * @return empty for every level but {@link Consistency#BOUNDED}
-     */
+    /** {@return the maximum age of the state, or empty unless the level is {@link Consistency#BOUNDED}} */
     public Optional<Duration> maxStaleness() {
         return Optional.ofNullable(maxStaleness);
     }

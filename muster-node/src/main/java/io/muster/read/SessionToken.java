@@ -7,21 +7,22 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * A position in the log of one group that a client has seen. Hand its text to whoever goes on for that client, on any
- * node: a read at level SESSION there waits until it has come as far.
+ * A log position in one group that a client has seen. Pass its text with the client's next call to any node: a read at
+ * level {@code SESSION} waits until that node has reached the position.
  *
  * <pre>
  * base64url, without padding:  | 1 | cluster (16) | index (8) | name of the group |
  * </pre>
  *
- * <p>It is no secret and proves nothing. Who makes one up is refused at level SESSION, and has gained nothing before.
+ * <p>A token is neither a secret nor a credential. A forged token grants nothing; a read at level {@code SESSION}
+ * rejects it.
  *
  * @param cluster id of the cluster
  * @param group name of the group
  * @param index position in the log, not negative
  */
 public record SessionToken(UUID cluster, String group, long index) {
-    /** Longest text of a token. */
+    /** The maximum length of a token's text. */
     public static final int LENGTH_MAX = 120;
 
     private static final byte FORMAT = 1;
@@ -31,29 +32,30 @@ public record SessionToken(UUID cluster, String group, long index) {
     /** Checks the name of the group and the index. */
     public SessionToken {
         if (index < 0 || !GROUP.matcher(group).matches()) {
-            throw new SessionTokenException("group '" + shown(group) + "' at index " + index + " is no place in a log");
+            throw new SessionTokenException(
+                    "group '" + shown(group) + "' at index " + index + " is not a valid log position");
         }
     }
 
     /**
-     * Reads a token.
+     * Parses a token.
      *
-     * @param text what {@link #text()} gave, here or on another node
+     * @param text the result of {@link #text()} on any node
      * @return the token
-     * @throws SessionTokenException if it is something else
+     * @throws SessionTokenException if the text is malformed
      */
     public static SessionToken parse(String text) {
         if (text.length() > LENGTH_MAX) {
-            throw new SessionTokenException(text.length() + " characters are too many for a session token");
+            throw new SessionTokenException("session token is too long: " + text.length() + " characters");
         }
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new SessionTokenException("'" + shown(text) + "' is no session token");
+            throw new SessionTokenException("'" + shown(text) + "' is not a session token");
         }
         if (bytes.length <= GROUP_AT || bytes[0] != FORMAT) {
-            throw new SessionTokenException("'" + shown(text) + "' is no session token that this version knows");
+            throw new SessionTokenException("'" + shown(text) + "' is not a session token that this version supports");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
         UUID cluster = new UUID(in.getLong(), in.getLong());
@@ -63,9 +65,9 @@ public record SessionToken(UUID cluster, String group, long index) {
     }
 
     /**
-     * The token as text, for a header, a cookie or a message.
+     * Encodes this token for a header, a cookie or a message.
      *
-     * @return letters, digits, {@code -} and {@code _}, at most {@value #LENGTH_MAX}
+     * @return at most {@value #LENGTH_MAX} letters, digits, {@code -} and {@code _}
      */
     public String text() {
         byte[] name = group.getBytes(StandardCharsets.US_ASCII);

@@ -4,21 +4,21 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 
 /**
- * What a client brought as its session is none of this cluster, or nothing that can be read. Definite: nothing was
- * done. The client has to drop it and begin a new session; the same one fails again.
+ * Thrown when a client's session is malformed or belongs to another cluster. The outcome is definite: nothing was done.
+ * The same session fails again, so the client must discard it and start a new one.
  */
 public class SessionTokenException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0113";
 
     /**
-     * Says what is wrong with it.
+     * Creates an exception for an invalid session.
      *
-     * @param text what was found
+     * @param text what is wrong with the session
      */
     public SessionTokenException(String text) {
-        super(CODE, Outcome.DEFINITE, false, "bad session: " + text + "; drop it and begin a new one", null);
+        super(CODE, Outcome.DEFINITE, false, "bad session: " + text + "; discard it and start a new one", null);
     }
 }

@@ -7,24 +7,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node did not get as far as the read demands within the deadline: to what its session has seen, or to a state
- * that is young enough. Definite, as reads always are; a retry is always safe, and another node may be further.
+ * Thrown when this node does not catch up in time with a read's session or staleness bound. The outcome is definite. A
+ * retry is always safe, and another node may be more up to date.
  */
 public class StaleReadException extends MusterException {
     private static final long serialVersionUID = 1L;
 
-    /** Code of this failure. */
+    /** The error code of this exception. */
     public static final String CODE = "MUSTER-0109";
 
     private final @Nullable Duration age;
     private final long index;
 
     /**
-     * Says how far this node is.
+     * Creates an exception for a node that is behind.
      *
      * @param text what the read waited for
-     * @param age how old the state of this node may be, null if that is not known
-     * @param index position in the log that this node would have had to apply, 0 if there is none
+     * @param age an upper bound on the age of this node's state, or null if unknown
+     * @param index the log index that this node needed to apply, or 0 if there is none
      */
     public StaleReadException(String text, @Nullable Duration age, long index) {
         super(CODE, Outcome.DEFINITE, true, "stale: " + text, null);
@@ -33,9 +33,9 @@ public class StaleReadException extends MusterException {
     }
 
     /**
-     * How old the state of this node may be: it is level with all that was committed so long ago.
+     * Returns an upper bound on the age of this node's state, which includes everything committed that long ago.
      *
-     * @return empty if this node has not heard of a quorum since it was started
+     * @return the age, or empty if this node has had no evidence of a quorum since it started
      */
     public Optional<Duration> age() {
         return Optional.ofNullable(age);

@@ -1,6 +1,8 @@
 /**
- * Reads with a level of their own: how fresh an answer must be, and what a client has seen, so that it never has to go
- * behind it on whatever node it asks. Names nothing of the runtime.
+ * Read options and client sessions, which give read-your-writes and monotonic reads across nodes. Does not depend on
+ * the runtime.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster.read;

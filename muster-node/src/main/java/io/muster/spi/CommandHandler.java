@@ -10,21 +10,22 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one group as the applier sees it: bytes in, bytes out. Called on the applier only, by one thread at a
- * time and never while a read of the group runs.
+ * The byte-level state machine of one group. Unless a method says otherwise, the applier calls it from one thread at a
+ * time and never during a read of the group.
  *
- * <p>Exceptions of user code are results: the handler encodes them into what it returns. Anything else that it throws
- * halts the node, since a replica must not guess; only bytes that no build can have meant are refused alike everywhere.
+ * <p>Exceptions from application code are results, which the handler encodes in its return value. Anything that the
+ * handler itself throws halts the node, because the replica could otherwise diverge. The only exception is the
+ * rejection of bytes that are not a command in any build, which is the same on every replica.
  */
 public interface CommandHandler {
-    /** Holds no state and answers every command with nothing: for nodes that only elect a leader. */
+    /** A stateless handler that returns an empty result for every command, for nodes that only elect a leader. */
     CommandHandler NONE = new CommandHandler() {
         @Override
         public byte[] apply(byte[] command, ApplyContext context) {
             return new byte[0];
         }
 
-        /** One that nobody calls: whoever has real ones sees that this build knows none of them. */
+        /** Returns one unused number, so that peers with real commands see that this build supports none of them. */
         @Override
         public Set<Integer> commands() {
             return Set.of(0);
@@ -43,70 +44,70 @@ public interface CommandHandler {
     };
 
     /**
-     * Applies one committed command.
+     * Applies a committed command.
      *
-     * @param command its bytes, given away by the caller
+     * @param command the encoded command; the handler takes ownership of the array
      * @param context position, log time and deterministic sources of this command
-     * @return the encoded result, value or failure, given away to the caller
-     * @throws io.muster.CommandRejectedException if no build can have meant these bytes as a command of this group;
-     *     nothing has changed then, and the refusal is the outcome on every replica
+     * @return the encoded value or failure; the caller takes ownership of the array
+     * @throws io.muster.CommandRejectedException if the bytes are not a command of this group in any build; the state
+     *     must be unchanged, and the rejection is the outcome on every replica
      */
     byte[] apply(byte[] command, ApplyContext context);
 
     /**
-     * Checks bytes that a caller submits, before they enter the log. Called on the caller's thread, any number at a
-     * time.
+     * Validates submitted bytes before they enter the log. Called concurrently on the callers' threads.
      *
-     * @param command its bytes
-     * @return why they are no command of this group, null if they are one
+     * @param command the encoded command
+     * @return why the bytes are not a command of this group, or null if they are valid
      */
     default @Nullable String fault(byte[] command) {
         return null;
     }
 
     /**
-     * Which commands this build can apply. The leader keeps others out of the log while a member runs another build
-     * that does not know them. Any numbers but 0, the same for the same command in each build, and others in other
-     * groups.
+     * Returns the numbers of the commands that this build can apply. The leader keeps a command out of the log while a
+     * member runs a build that lacks it. Numbers must be nonzero, stable across builds, and distinct between groups.
      *
-     * @return empty if the handler does not say; more than 350 on one node are not compared
+     * @return the numbers, or empty if the handler does not declare them; if a node has more than 350, they are not
+     *     compared
      */
     default Set<Integer> commands() {
         return Set.of();
     }
 
     /**
-     * Which command this is, whether this build knows it or not. Called by any thread.
+     * Returns the number of a command, even if this build does not support it. May be called from any thread.
      *
-     * @param command its bytes, not to be trusted
-     * @return its number among {@link #commands}; 0 if the handler does not say
+     * @param command the encoded command, which is untrusted
+     * @return the number as in {@link #commands}, or 0 if the handler does not declare numbers
      */
     default int number(byte[] command) {
         return 0;
     }
 
     /**
-     * Whether a command was ever applied to this state, by this build or another one. Whoever does not know it cannot
-     * have this state, so it need not be kept out of the log for its sake any more. Called by any thread.
+     * Returns whether any build has ever applied a command to this state. A member that lacks such a command cannot
+     * have this state anyway, so the leader no longer withholds the command for it. May be called from any thread.
      *
-     * @param number of the command, as {@link #number} tells it
-     * @return false if it never was, or if the handler does not say
+     * @param number the command's number, as returned by {@link #number}
+     * @return false if the command was never applied, or the handler does not track this
      */
     default boolean hasApplied(int number) {
         return false;
     }
 
     /**
-     * A fingerprint of the state, equal on all replicas that have applied the same commands.
+     * Returns a fingerprint of the state that is equal on all replicas that have applied the same commands.
      *
-     * @return 0 if the handler has none
+     * @return the fingerprint, or 0 if the handler has none
      */
     default long digest() {
         return 0;
     }
 
     /**
-     * The same by part, for checks that tell which part differs: a bean, say. On the thread that applies.
+     * Returns a fingerprint for each part of the state, such as a bean, to show which part has diverged. Called on the
+     * applier thread.
      *
      * @return fingerprints by name of the part; empty if the handler has none
      */
@@ -115,54 +116,52 @@ public interface CommandHandler {
     }
 
     /**
-     * Why the state cannot be written out. The log of such a group is never compacted: it grows for ever, and is
-     * applied from its beginning at each start. A node says so when it starts.
+     * Returns why the state cannot be saved in a snapshot. The log of such a group is never compacted: it grows without
+     * bound and is replayed in full at every start. The node logs a warning at startup.
      *
-     * @return null if {@link #save} and {@link #load} work
+     * @return the reason, or null if {@link #save} and {@link #load} work
      */
     default @Nullable String unsavable() {
-        return "its handler has no save and load";
+        return "its handler does not implement save and load";
     }
 
     /**
-     * Writes the whole state, on the thread that applies; no command is applied meanwhile. Equal states should give
-     * equal bytes. Whatever this throws but what {@code out} threw means that there is no snapshot this time; the state
-     * must be as good as before.
+     * Writes the whole state on the applier thread; no command is applied meanwhile. Equal states should produce equal
+     * bytes. Any exception that does not come from {@code out} skips this snapshot and must leave the state intact.
      *
-     * @param out where to, in pieces of any size; need not be closed
-     * @throws IOException only what {@code out} has thrown
+     * @param out the destination, which accepts writes of any size and need not be closed
+     * @throws IOException only if {@code out} throws it
      */
     default void save(OutputStream out) throws IOException {
         throw new UnsupportedOperationException(unsavable());
     }
 
     /**
-     * Replaces the whole state by one that {@link #save} or {@link #freeze} has written, on this node or on another, by
-     * this build or by an older one. Called between two commands, also on a handler that has applied some.
+     * Replaces the whole state with one written by {@link #save} or {@link #freeze} on any node, by this or an older
+     * build. Called between commands, possibly after some have been applied.
      *
-     * @param in where from, to be read to its end; not to be trusted
+     * @param in the untrusted source, which must be read to its end
      * @throws IOException if {@code in} ends too early
-     * @throws RuntimeException if the bytes are no state of this handler, which is of no use then
+     * @throws RuntimeException if the bytes are not a state of this handler, which is then unusable
      */
     default void load(InputStream in) throws IOException {
         throw new UnsupportedOperationException(unsavable());
     }
 
     /**
-     * Takes hold of the state as it is now, in a far shorter time than writing it takes, for a writer that works on
-     * another thread while commands go on. Asked before {@link #save}.
+     * Captures the current state much faster than writing it, so that another thread can write it while commands are
+     * applied. Tried before {@link #save}.
      *
-     * @return writes what {@code save} would have written now; null if this handler has nothing better than {@code
-     * save}
+     * @return a writer of what {@code save} would write now, or null to use {@code save}
      */
     default @Nullable StateWriter freeze() {
         return null;
     }
 
     /**
-     * Names a command for people. Called by any thread.
+     * Returns a human-readable name of a command. May be called from any thread.
      *
-     * @param command its bytes; this build need not know it
+     * @param command the encoded command, which this build need not support
      * @return such as {@code Ledger.add(int)}
      */
     default String describe(byte[] command) {

@@ -9,12 +9,11 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 
-/** Makes running nodes. Found by {@link java.util.ServiceLoader}, so that the API never imports the runtime. */
+/** Creates running nodes. It is loaded with {@link java.util.ServiceLoader}, so the API does not import the runtime. */
 public interface NodeFactory {
     /**
-     * The runtime of this class path.
+     * {@return the factory with the highest priority on the class path}
      *
-     * @return the one with the highest priority
      * @throws IllegalStateException if there is none
      */
     static NodeFactory installed() {
@@ -27,8 +26,8 @@ public interface NodeFactory {
     }
 
     /**
-     * Which factory is asked where several are on the class path: the one with the highest number. The production
-     * runtime has 0; whoever wants to stand before it, as the simulator does, says more and hands over what is not his.
+     * Returns this factory's priority; the highest on the class path is used. The production runtime has priority 0. A
+     * factory that overrides it, such as the simulator's, returns more and delegates the nodes that it does not handle.
      *
      * @return 0 unless overridden
      */
@@ -37,25 +36,26 @@ public interface NodeFactory {
     }
 
     /**
-     * Turns a typed state machine into a handler of bytes. Groups whose handler comes from here take typed writes.
+     * Wraps a typed state machine in a byte-level handler. A group with such a handler accepts typed writes.
      *
-     * @param machine the user's state machine; its class names the types of commands and results
-     * @return a handler around it
+     * @param machine the state machine, whose class declares the command and result types
+     * @return the handler
      * @throws IllegalArgumentException if the types cannot be found or encoded, with the reason
      */
     CommandHandler typed(StateMachine<?, ?> machine);
 
     /**
-     * Opens directory, log and port and starts the threads; does not wait for a leader. What user code runs on the
-     * applier sees the context class loader of the calling thread.
+     * Opens the data directory, log and port and starts the threads, without waiting for a leader. Application code on
+     * the applier runs with the context class loader of the calling thread.
      *
-     * @param config checked configuration
+     * @param config the validated configuration
      * @param groups handler of each group by name, at least one, in the order of the map
-     * @param kinds makes the handler of a group that is created at run time, by kind; empty if none can be
+     * @param kinds the handler factory for each kind of group created at run time; empty to disable such groups
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
-     * @param storage where it keeps its data
+     * @param storage the storage of the node
      * @return the node
-     * @throws io.muster.MusterException if the node cannot start: port taken, directory locked or foreign, log damaged
+     * @throws io.muster.MusterException if the node cannot start: the port is in use, the directory is locked or
+     *     belongs to another node, or the log is damaged
      */
     RunningNode start(
             MusterConfig config,
@@ -65,11 +65,10 @@ public interface NodeFactory {
             Storage storage);
 
     /**
-     * Looks after the data directory of a node that does not run.
+     * {@return the offline tools for the data directory of a stopped node}
      *
-     * @param directory where it is; nothing is read yet
-     * @param storage what its application brings
-     * @return its data
+     * @param directory the data directory, which this method does not read
+     * @param storage the storage that the application uses
      */
     DataDirectory data(Path directory, Storage storage);
 }

@@ -10,63 +10,55 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** The runtime behind a {@link io.muster.MusterNode}, which only delegates to it. Safe for many threads. */
+/** The runtime to which a {@link io.muster.MusterNode} delegates. Implementations are thread-safe. */
 public interface RunningNode extends AutoCloseable {
-    /**
-     * Id of this node.
-     *
-     * @return the id in force
-     */
+    /** {@return the id of this node} */
     String id();
 
-    /**
-     * Names of the groups of this node.
-     *
-     * @return in the order in which they were given
-     */
+    /** {@return the names of this node's groups, in registration order} */
     List<String> groups();
 
     /**
-     * One group.
+     * {@return the group with the given name}
      *
-     * @param name its name
-     * @return the group
+     * @param name the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     Group group(String name);
 
     /**
-     * What this node knows about a group now, with the {@linkplain ClusterStatus#digest() digest} and what that costs.
+     * Returns the local status of a group, including the potentially expensive {@linkplain ClusterStatus#digest()
+     * digest}.
      *
-     * @param group its name
-     * @return a snapshot, taken without waiting for anybody
+     * @param group the group name
+     * @return the current status, without waiting for other nodes
      * @throws IllegalArgumentException if this node has no such group
      */
     ClusterStatus status(String group);
 
     /**
-     * The same as {@link #status} without the digest, which is 0: costs next to nothing, however large the state is.
+     * Returns the same status as {@link #status}, but with a digest of 0. This is cheap for a state of any size.
      *
-     * @param group its name
-     * @return a snapshot, taken without waiting for anybody
+     * @param group the group name
+     * @return the current status, without waiting for other nodes
      * @throws IllegalArgumentException if this node has no such group
      */
     ClusterStatus glance(String group);
 
     /**
-     * Term that this node leads now, confirmed by quorum contact within the election timeout.
+     * Returns the term in which this node is the leader, confirmed by quorum contact within the election timeout.
      *
      * @param group name of the group
-     * @return the term, 0 if this node does not lead
+     * @return the term, or 0 if this node is not the leader
      * @throws IllegalArgumentException if this node has no such group
      */
     long leadingTerm(String group);
 
     /**
-     * Waits until a leader of the group is known here.
+     * Waits until this node knows a leader of the group.
      *
      * @param group name of the group
-     * @param timeout deadline
+     * @param timeout the maximum time to wait
      * @return id of the leader
      * @throws io.muster.NoQuorumException if none is known at the deadline
      * @throws io.muster.NotReadyException if the node stops meanwhile
@@ -75,39 +67,35 @@ public interface RunningNode extends AutoCloseable {
     String awaitLeader(String group, Duration timeout);
 
     /**
-     * What can be waited for in a group.
+     * {@return futures for conditions of a group}
      *
      * @param group name of the group
-     * @return for any number of questions
      * @throws IllegalArgumentException if this node has no such group
      */
     Conditions when(String group);
 
-    /**
-     * Changes members and leaders.
-     *
-     * @return for any number of calls
-     */
+    /** {@return the interface for changing members, leaders and groups} */
     Administration administration();
 
     /**
-     * Delivers events from now on, in order, off the loop.
+     * Registers a listener for future events, which are delivered in order, outside the event loop.
      *
-     * @param listener called by one thread at a time; what it throws is logged
-     * @return ends the delivery
+     * @param listener called by one thread at a time; exceptions from it are logged
+     * @return a handle that unregisters the listener when closed
      */
     AutoCloseable listen(Consumer<ClusterEvent> listener);
 
     /**
-     * Counters and gauges of this node, by the names that the metrics endpoint uses, labels included where a name has
-     * them: {@code muster_write_total{outcome="ok"}}.
+     * Returns this node's counters and gauges under the names that the metrics endpoint uses, including any labels,
+     * such as {@code muster_write_total{outcome="ok"}}.
      *
-     * @return a snapshot, taken without waiting; iterates in the order of the names
+     * @return the current values, sorted by name; the call does not block
      */
     SortedMap<String, Long> metrics();
 
     /**
-     * Refuses new calls, drains, forces the log and closes, within the shutdown timeout. Does nothing the second time.
+     * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes
+     * it. Further calls have no effect.
      */
     @Override
     void close();

@@ -6,15 +6,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Where a {@link io.muster.StateMachine} reads its state back, part by part, in the order in which {@link SnapshotOut}
- * got them and with the same types. Asking for another part than the next one fails, and so does leaving one unread.
+ * The source from which a {@link io.muster.StateMachine} restores its state. Read the parts in the order and with the
+ * types in which they were written to {@link SnapshotOut}. Reading a part out of order or leaving one unread fails.
  */
 public interface SnapshotIn {
     /**
-     * Tells what comes next, for parts that not every version of the state machine writes.
+     * Returns whether the next part has the given name. Use it for parts that not every version writes.
      *
-     * @param name of a part
-     * @return true if it is the next one
+     * @param name the part name
+     * @return true if that part is next
      */
     boolean has(String name);
 
@@ -22,7 +22,7 @@ public interface SnapshotIn {
      * Reads one value.
      *
      * @param <T> its type
-     * @param name of the part
+     * @param name the part name
      * @param type class of the value
      * @return the value
      */
@@ -32,9 +32,9 @@ public interface SnapshotIn {
      * Reads values one by one.
      *
      * @param <T> their type
-     * @param name of the part
+     * @param name the part name
      * @param type class of the values
-     * @param each takes a value
+     * @param each receives a value
      */
     <T> void values(String name, Class<T> type, Consumer<? super T> each);
 
@@ -43,10 +43,10 @@ public interface SnapshotIn {
      *
      * @param <K> type of keys
      * @param <V> type of values
-     * @param name of the part
+     * @param name the part name
      * @param keys class of the keys
      * @param values class of the values
-     * @param each takes a key and its value
+     * @param each receives a key and its value
      */
     <K, V> void entries(String name, Class<K> keys, Class<V> values, BiConsumer<? super K, ? super V> each);
 
@@ -54,9 +54,9 @@ public interface SnapshotIn {
      * Replaces the content of a collection by the values that were written.
      *
      * @param <T> their type
-     * @param name of the part
+     * @param name the part name
      * @param type class of the values
-     * @param into emptied first
+     * @param into the target, which is cleared first
      */
     default <T> void values(String name, Class<T> type, Collection<? super T> into) {
         into.clear();
@@ -68,10 +68,10 @@ public interface SnapshotIn {
      *
      * @param <K> type of keys
      * @param <V> type of values
-     * @param name of the part
+     * @param name the part name
      * @param keys class of the keys
      * @param values class of the values
-     * @param into emptied first
+     * @param into the target, which is cleared first
      */
     default <K, V> void entries(String name, Class<K> keys, Class<V> values, Map<? super K, ? super V> into) {
         into.clear();

@@ -3,42 +3,42 @@ package io.muster.spi;
 import java.util.Map;
 
 /**
- * Where a {@link io.muster.StateMachine} writes its state, part by part, each with a name. Nothing is gathered: what is
- * written goes on to the disk, so that a state may be far larger than the memory that writing it takes.
+ * The destination to which a {@link io.muster.StateMachine} writes its state as named parts. Output is streamed to
+ * disk, so writing needs far less memory than the state occupies.
  *
- * <p>Types are those of commands and results: strings, numbers, {@code java.time}, enums, records, sealed interfaces. A
- * generic type such as {@code List<Line>} needs a record around it, since a {@code Class} does not name its elements.
- * Null is no value: leave the part out, and ask {@link SnapshotIn#has} for it.
+ * <p>The supported types are those of commands and results: strings, numbers, {@code java.time} types, enums, records
+ * and sealed interfaces. Wrap a generic type such as {@code List<Line>} in a record, because a {@code Class} has no
+ * type arguments. Null is not allowed: omit the part and test for it with {@link SnapshotIn#has}.
  *
- * <p>Whoever calls must write the same parts with the same content on every replica that has applied the same commands.
+ * <p>Replicas that have applied the same commands must write the same parts with the same content.
  */
 public interface SnapshotOut {
     /**
      * Writes one value.
      *
      * @param <T> its type
-     * @param name of the part
+     * @param name the part name
      * @param type class of the value
      * @param value the value
      */
     <T> void value(String name, Class<T> type, T value);
 
     /**
-     * Writes any number of values, one after the other.
+     * Writes a sequence of values.
      *
      * @param <T> their type
-     * @param name of the part
+     * @param name the part name
      * @param type class of the values
-     * @param values may make each value when it is asked for
+     * @param values the values, which may be produced lazily
      */
     <T> void values(String name, Class<T> type, Iterable<? extends T> values);
 
     /**
-     * Writes a map, one entry after the other.
+     * Writes the entries of a map.
      *
      * @param <K> type of keys
      * @param <V> type of values
-     * @param name of the part
+     * @param name the part name
      * @param keys class of the keys
      * @param values class of the values
      * @param map the map

@@ -3,14 +3,14 @@ package io.muster.spi;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A state as it was at one moment, ready to be written. */
+/** A captured state that can be written later. */
 @FunctionalInterface
 public interface StateWriter {
     /**
-     * Writes the state; called once.
+     * Writes the state. Called once.
      *
-     * @param out where to; need not be closed
-     * @throws IOException only what {@code out} has thrown
+     * @param out the destination, which need not be closed
+     * @throws IOException only if {@code out} throws it
      */
     void write(OutputStream out) throws IOException;
 }

@@ -8,56 +8,56 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a node keeps what it must never forget, for those who bring a store of their own: by
- * {@link io.muster.MusterNode.Builder#storage}, or as a CDI bean of this type. Each method stands for one part, and
- * what is not overridden stays as it is.
+ * The extension point for a node's durable storage. Pass an implementation to
+ * {@link io.muster.MusterNode.Builder#storage} or provide it as a CDI bean. Each method replaces one part; the others
+ * keep the standard implementation.
  *
- * <p>{@code muster.data.dir} is needed all the same: it is locked while the node runs, and holds its identity. Log and
- * directory belong together. Copy and restore them together, or the node may vote twice in a term.
+ * <p>{@code muster.data.dir} is still required: it holds the node's identity and is locked while the node runs. Always
+ * copy and restore the log and the directory together, or the node may vote twice in a term.
  *
- * <p>One object may serve one node after the other. Called by the thread that starts the node.
+ * <p>An instance may serve several nodes in sequence. Its methods are called on the thread that starts the node.
  */
 public interface Storage {
-    /** Segments and snapshots in the files of {@code muster.data.dir}. */
+    /** The standard storage, which keeps log segments and snapshots as files in {@code muster.data.dir}. */
     Storage STANDARD = new Storage() {};
 
     /**
-     * The files of a data directory: identity and diary, the log unless {@link #log} brings one, and the snapshots
-     * unless {@link #snapshots} does. Put something around them to encrypt them, or to keep {@code snap/} elsewhere.
-     * Whoever writes them adds checksums and finds the unfinished ones after a crash, so nothing of that is to be done
-     * here. {@code io.muster.testing.storage.LogDeviceContract} tests what they must do.
+     * Returns the device for the files of the data directory: identity and node metadata, the log unless {@link #log}
+     * supplies one, and the snapshots unless {@link #snapshots} does. Wrap the standard device to encrypt the files or
+     * to store {@code snap/} elsewhere. Muster adds checksums and detects incomplete files after a crash, so the device
+     * need not. {@code io.muster.testing.storage.LogDeviceContract} tests an implementation.
      *
-     * @param standard the directory as the file system shows it
-     * @return the same files each time; called more than once for one start
+     * @param standard the device for the directory in the file system
+     * @return a device for the same files on every call; this method is called several times per start
      */
     default LogDevice files(LogDevice standard) {
         return standard;
     }
 
     /**
-     * Opens the log. {@code io.muster.testing.storage.LogStoreContract} tests what it must do.
+     * Opens a custom log. {@code io.muster.testing.storage.LogStoreContract} tests an implementation.
      *
-     * @param owner whose log it is. A log that belongs to another one must be refused by a
-     *     {@link io.muster.log.LogFailedException} that says so: two nodes with one log vote as one
-     * @param directory {@code muster.data.dir}: exists, and is locked for this node. A log may lie in there, beside
-     *     {@code log/} and {@code snap/}
-     * @return the open log, which the node closes; empty for segments in {@link #files}
+     * @param owner the node that owns the log. Reject a log of another owner with a
+     *     {@link io.muster.log.LogFailedException} that says so, because two nodes that share a log vote as one
+     * @param directory {@code muster.data.dir}, which exists and is locked for this node. The log may be stored in it,
+     *     next to {@code log/} and {@code snap/}
+     * @return the open log, which the node closes, or empty to use segments in {@link #files}
      */
     default Optional<LogStore> log(LogOwner owner, Path directory) {
         return Optional.empty();
     }
 
     /**
-     * Opens the snapshots, after the log. {@code io.muster.testing.storage.SnapshotStoreContract} tests what they must
-     * do.
+     * Opens a custom snapshot store, after the log. {@code io.muster.testing.storage.SnapshotStoreContract} tests an
+     * implementation.
      *
-     * <p>They belong to the log, also if only one of the two is brought: the log lets go of what a committed snapshot
-     * covers, so a snapshot must be durable when its commit returns, and is needed as long as there is no newer one.
-     * Copy and restore both together.
+     * <p>The log depends on the snapshots, even if only one of the two is custom: it discards the entries that a
+     * committed snapshot covers. A snapshot must therefore be durable when its commit returns, and be kept until there
+     * is a newer one. Copy and restore both together.
      *
-     * @param owner whose snapshots they are. Those of another cluster must be refused by a
-     *     {@link io.muster.log.LogFailedException} that says so: a node that goes on from its state answers wrongly for
-     *     ever. Two nodes must not share theirs, since each deletes what is old to it
+     * @param owner the node that owns the snapshots. Reject those of another cluster with a
+     *     {@link io.muster.log.LogFailedException} that says so, because a node restored from them returns wrong
+     *     results permanently. Nodes must not share a store, because each deletes the snapshots that it no longer needs
      * @param directory {@code muster.data.dir}, as for {@link #log}
      * @return the open store, which the node closes; empty for {@code snap/} in {@link #files}
      */

@@ -1,16 +1,17 @@
 package io.muster.spi;
 
 /**
- * Bytes of a type that the built-in codec does not know, such as a class of a library.
+ * A codec for a type that the built-in codec does not support, such as a library class.
  *
- * <p>Found by {@link java.util.ServiceLoader}. Replicas compare what they hold, so {@link #encode} must return the
- * same bytes for the same content on every JVM: no iteration in hash order, no identity. Called from any thread.
+ * <p>Implementations are loaded with {@link java.util.ServiceLoader} and may be called from any thread. Replicas
+ * compare their states, so {@link #encode} must return the same bytes for equal content on every JVM. It must not
+ * depend on hash iteration order or object identity.
  *
  * @param <T> the type
  */
 public interface ValueCodec<T> {
 
-    /** The class that is declared where the values stand; subclasses are not looked up. */
+    /** Returns the declared class that this codec handles. Subclasses are not matched. */
     Class<T> type();
 
     /**
@@ -23,7 +24,7 @@ public interface ValueCodec<T> {
     /**
      * Decodes a value.
      *
-     * @param bytes not to be trusted: they may come from a damaged file or an attacker
+     * @param bytes untrusted input, which may come from a damaged file or an attacker
      */
     T decode(byte[] bytes);
 }

@@ -1,6 +1,8 @@
 /**
- * Ports for others to fill, in JDK types and types of the public API. Only {@link io.muster.spi.Storage} names the
- * ports of the log as well: whoever brings one speaks of entries and votes.
+ * Service provider interfaces for state machines, codecs, storage and the runtime. They use JDK and public API types;
+ * only {@link io.muster.spi.Storage} also refers to the log and snapshot interfaces.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster.spi;

@@ -218,7 +218,7 @@ class MachineStateTest {
                     in.value("one", Integer.class);
                     in.entries("two", String.class, String.class, (key, value) -> {});
                 }))
-                .endsWith("load reads 'two' by another method than the one that wrote it"));
+                .endsWith("load reads 'two' with a different method than the one that wrote it"));
         assertTrue(refused(with(in -> {
                     in.value("one", Integer.class);
                     in.values("two", String.class, text -> {});
@@ -248,7 +248,7 @@ class MachineStateTest {
             }
         };
         TypedStateMachine machine = TypedStateMachine.of(captures);
-        assertTrue(String.valueOf(machine.unsavable()).contains("reaches what is around it"), machine.unsavable());
+        assertTrue(String.valueOf(machine.unsavable()).contains("captures its enclosing scope"), machine.unsavable());
         apply(machine, new Line("a", 1));
         assertEquals(1, outside.size());
         assertThrows(UnsupportedOperationException.class, () -> saved(machine));

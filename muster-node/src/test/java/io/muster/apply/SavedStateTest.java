@@ -174,7 +174,7 @@ class SavedStateTest {
         ReplicatedState state = new ReplicatedState("g", new Tally(false), SMALL);
         byte[] bytes = saved(state);
         assertEquals(
-                "unreadable state: section log: it is one of group g, not of other",
+                "unreadable state: section log: the state belongs to group g, not to other",
                 assertThrows(
                                 UnreadableStateException.class,
                                 () -> ReplicatedState.load(
@@ -303,6 +303,6 @@ class SavedStateTest {
                 assertThrows(UnreadableStateException.class, () -> loaded(bytes, lazy))
                         .getMessage());
         @Nullable String reason = new ReplicatedState("g", lazy).unsavable();
-        assertEquals("its handler has no save and load", reason);
+        assertEquals("its handler does not implement save and load", reason);
     }
 }

@@ -47,10 +47,10 @@ class CodecProblemsTest {
         NotEncodableException e = assertThrows(
                 NotEncodableException.class, () -> codecs.of(Order.class, "Stock.receive: parameter order"));
         assertEquals("Stock.receive: parameter order: Order.lines: List<Object>", e.path());
-        assertEquals("Object stands for any type", e.reason());
+        assertEquals("Object can be any type", e.reason());
         assertEquals(
-                "Stock.receive: parameter order: Order.lines: List<Object>: Object stands for any type. "
-                        + "Declare the type that is meant, or a sealed one",
+                "Stock.receive: parameter order: Order.lines: List<Object>: Object can be any type. "
+                        + "Declare the actual type, or a sealed one",
                 e.getMessage());
     }
 

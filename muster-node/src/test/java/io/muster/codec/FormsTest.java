@@ -133,7 +133,7 @@ class FormsTest {
         assertEquals(HashMap.class, copy.plain.getClass());
         state.maps.put("own", new TreeMap<>(Comparator.comparing(String::length)));
         NotEncodableException e = assertThrows(NotEncodableException.class, () -> bytes(live));
-        assertEquals("a TreeMap with a comparator of its own, which nobody could make again", e.reason());
+        assertEquals("a TreeMap with a custom comparator, which cannot be restored", e.reason());
         assertEquals("State.maps", e.path());
     }
 
@@ -205,6 +205,6 @@ class FormsTest {
             }
         });
         NotEncodableException refused = assertThrows(NotEncodableException.class, () -> bytes(live));
-        assertTrue(String.valueOf(refused.getMessage()).contains("changes what its parent does"), refused::toString);
+        assertTrue(String.valueOf(refused.getMessage()).contains("overrides its superclass"), refused::toString);
     }
 }

@@ -160,7 +160,7 @@ class HostileBytesTest {
         MalformedValueException e = assertThrows(
                 MalformedValueException.class, () -> Samples.codec(Range.class).decode(range));
         assertEquals(
-                "test: at byte 0: refused by the constructor of Range: java.lang.IllegalArgumentException: 5 > 1",
+                "test: at byte 0: rejected by the constructor of Range: java.lang.IllegalArgumentException: 5 > 1",
                 e.getMessage());
         refused(Samples.codec(Instant.class), 0x92, 0xcf, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1);
         refused(Samples.codec(UUID.class), 0xc4, 1, 1);

@@ -119,7 +119,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1108 ReadsIterator.all(): returns Iterator", MethodMistakes.ReadsIterator.class),
                 c("MUSTER-1108 WritesPublisher.put(): returns Publisher", MethodMistakes.WritesPublisher.class),
                 c("MUSTER-1109 ReturnsThis.put():", MethodMistakes.ReturnsThis.class),
-                c("MUSTER-1110 BadTimeout.put(): timeout 'soon' is no duration", MethodMistakes.BadTimeout.class),
+                c("MUSTER-1110 BadTimeout.put(): timeout 'soon' is not a duration", MethodMistakes.BadTimeout.class),
                 c("MUSTER-1110 NoTimeout.get():", MethodMistakes.NoTimeout.class),
                 c("MUSTER-1115 VoidRead.look():", MethodMistakes.VoidRead.class),
                 c("MUSTER-1116 HiddenWrite.put():", MethodMistakes.HiddenWrite.class),
@@ -207,7 +207,7 @@ class ProblemCatalogueTest {
         assertEquals(4, found.size(), () -> String.join("\n", found));
         assertTrue(found.get(0).startsWith("MUSTER-1501 muster.bean.Nobody.put.timeout: names no replicated bean"));
         assertTrue(found.get(1).startsWith("MUSTER-1501 muster.bean.Sound.putt.timeout: nobody reads this key"));
-        assertTrue(found.get(2).startsWith("MUSTER-1502 muster.bean.Sound.put.timeout: 'later' is no duration"));
+        assertTrue(found.get(2).startsWith("MUSTER-1502 muster.bean.Sound.put.timeout: 'later' is not a duration"));
         assertTrue(found.get(3).startsWith("MUSTER-1502 muster.bean.Sound.size.consistency: 'STRONG' is no level"));
     }
 
