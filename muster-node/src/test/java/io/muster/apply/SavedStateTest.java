@@ -184,7 +184,7 @@ class SavedStateTest {
                 "unreadable state: section sessions has version 2, this node reads 1; upgrade this node",
                 refused(replaced(bytes, "sessions", 1, 2)));
         assertEquals(
-                "unreadable state: after sessions comes section newb instead of keys; written by a newer version?"
+                "unreadable state: section newb follows sessions instead of keys; written by a newer version?"
                         + " upgrade this node",
                 refused(replaced(bytes, "keys", -4, 'n', 'e', 'w', 'b')));
         assertEquals(
