@@ -25,6 +25,7 @@
     <module>muster-mvstore</module>
     <module>muster-cdi</module>
     <module>muster-helidon-example</module>
+    <module>muster-bench</module>
   </modules>
 
   <properties>
@@ -37,8 +38,16 @@
     <javac.lint>all,-processing</javac.lint>
     <!-- Heap and flags of the JVM that runs the tests of one module. -->
     <test.jvm.args>-Xmx1g -Djava.awt.headless=true</test.jvm.args>
-    <!-- How many of them share the tests; two where tests wait, or use one processor of two. -->
+    <!-- Number of test JVMs; two where tests mostly wait or use a single core. -->
     <test.jvms>1</test.jvms>
+    <!-- The profile deep includes the tests with this tag and runs seed loops at full length. -->
+    <test.excluded.tags>deep</test.excluded.tags>
+    <muster.deep>false</muster.deep>
+    <!-- Test output goes to target/*-reports/*-output.txt, unless -Dtest selects tests. -->
+    <test.output.to.file>true</test.output.to.file>
+    <!-- Failsafe ignores -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
 
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
@@ -208,9 +217,30 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <forkCount>${test.jvms}</forkCount>
-            <!-- Each of them takes ports of its own by its number. -->
+            <!-- Each test JVM derives its port range from its number. -->
             <argLine>${test.jvm.args} -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${test.excluded.tags}</excludedGroups>
+            <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
+            <systemPropertyVariables>
+              <muster.deep>${muster.deep}</muster.deep>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire-plugin.version}</version>
+          <configuration>
+            <skipITs>${skipITs}</skipITs>
+            <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${test.excluded.tags}</excludedGroups>
+            <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
+            <systemPropertyVariables>
+              <muster.deep>${muster.deep}</muster.deep>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -218,11 +248,11 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
           <configuration>
-            <!-- Forked: the javac of the toolchain, with the doors open that Error Prone needs. -->
+            <!-- Forked: the toolchain's javac, with the exports that Error Prone needs. -->
             <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- It runs for seconds: the optimising compiler would take more of them than it gives back. -->
+              <!-- javac runs for seconds, too briefly for the optimising compiler to pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -240,7 +270,6 @@
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -255,6 +284,25 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- Tests are linted, but need no null annotations. -->
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -308,7 +356,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>house-rules</id>
+            <id>build-rules</id>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -378,6 +426,25 @@
   </build>
 
   <profiles>
+    <!-- All tests: thousands of seeds, mutants, exhaustive search, races and fault runs on real processes. -->
+    <profile>
+      <id>deep</id>
+      <properties>
+        <test.excluded.tags/>
+        <muster.deep>true</muster.deep>
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.output.to.file>false</test.output.to.file>
+      </properties>
+    </profile>
     <!-- The formatter parses with the JVM that runs Maven, so it needs that one to be new; .ci/run always does. -->
     <profile>
       <id>formatter</id>

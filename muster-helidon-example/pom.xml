@@ -91,14 +91,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${surefire-plugin.version}</version>
         <configuration>
           <forkCount>2</forkCount>
           <!-- The longest one first, the others beside it. -->
           <runOrder>alphabetical</runOrder>
           <!-- The processors are for the nodes, not for optimising their callers. -->
           <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-          <trimStackTrace>false</trimStackTrace>
         </configuration>
         <executions>
           <execution>

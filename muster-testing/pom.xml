@@ -69,28 +69,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${surefire-plugin.version}</version>
-        <executions>
-          <execution>
-            <!-- In a JVM of its own, as users would start it. -->
-            <id>speed-of-the-simulator</id>
-            <configuration>
-              <!-- As bench.sh has them, so that both figures are one. -->
-              <argLine>-XX:+UseSerialGC -Xms1g -Xmn200m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch</argLine>
-            </configuration>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

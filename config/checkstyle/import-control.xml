@@ -215,6 +215,11 @@
     </subpackage>
   </subpackage>
 
+  <!-- Benchmarks measure internal classes too. -->
+  <subpackage name="bench">
+    <allow pkg="io.muster"/>
+  </subpackage>
+
   <!-- The example uses only public packages. It is the only place that may name Helidon. -->
   <subpackage name="example">
     <allow pkg="jakarta"/>

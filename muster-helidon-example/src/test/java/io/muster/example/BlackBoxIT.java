@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs of the black-box kit: three processes, callers of all beans, one kind of harm per run, all checks at the end.
  * Each prints its report in one line.
  */
+@Tag("deep")
 class BlackBoxIT {
     private static final Duration USUAL = Duration.ofSeconds(30);
     private static final Duration ONCE = Duration.ZERO;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -173,6 +174,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("deep")
     void killedLeadersAndAKilledClusterLoseNothingAndDoubleNothing() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
@@ -215,6 +217,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("deep")
     void withTwoOfThreeDownNothingIsPromised() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
@@ -240,6 +243,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("deep")
     void aStoppedFollowerHarmsNobodyAndAStoppedLeaderLosesNothing() {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();

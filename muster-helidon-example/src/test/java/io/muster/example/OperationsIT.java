@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do to a cluster, and what a disk does to them, under load. Each step prints what it took. */
+@Tag("deep")
 class OperationsIT {
     /** Acknowledged while one node is away. */
     private static final int WRITES = 1_000;

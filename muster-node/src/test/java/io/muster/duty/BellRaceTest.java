@@ -3,9 +3,11 @@ package io.muster.duty;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An owner that goes to sleep while somebody rings: either it sees the work, or it is woken. */
+@Tag("deep")
 class BellRaceTest {
     private static final class Letter extends Mailbox.Item {}
 

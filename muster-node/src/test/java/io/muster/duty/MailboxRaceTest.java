@@ -10,9 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two senders and the owner at a mailbox, at the same moment. */
+@Tag("deep")
 class MailboxRaceTest {
     private static final int ROUNDS = 40_000;
 

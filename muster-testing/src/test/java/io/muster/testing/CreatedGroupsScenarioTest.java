@@ -58,7 +58,7 @@ class CreatedGroupsScenarioTest {
     /** Wherever the power fails: it was created, or the same call creates it. */
     @Test
     void aPowerLossInTheMiddleOfACreationLeavesNoHalfGroup() {
-        for (int seed = 0; seed < 12; seed++) {
+        for (int seed = 0; seed < Depth.of(2, 12); seed++) {
             SimCluster cluster = start(seed, 3);
             Duration soon = Duration.ofMillis(2L + seed * 3L);
             try {
@@ -76,7 +76,7 @@ class CreatedGroupsScenarioTest {
 
     @Test
     void aPowerLossInTheMiddleOfADeletionBringsNothingBack() {
-        for (int seed = 0; seed < 12; seed++) {
+        for (int seed = 0; seed < Depth.of(2, 12); seed++) {
             SimCluster cluster = start(100 + seed, 3);
             assertEquals(List.of(1L), write(create(cluster.node(1)), 1));
             try {

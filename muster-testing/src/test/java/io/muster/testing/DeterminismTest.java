@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 /** One seed, one trace: whoever repeats a failing seed sees the same failure. */
 class DeterminismTest {
     private static final long FROM = 7_000;
-    private static final int SEEDS = 50;
+    private static final int SEEDS = Depth.of(5, 50);
 
     @Test
-    void fiftySeedsGiveTheSameTracesInTwoJvms() throws IOException, InterruptedException {
+    void seedsGiveTheSameTracesInTwoJvms() throws IOException, InterruptedException {
         Process process = otherJvm();
         SortedMap<Long, Long> here = Seeds.run(FROM, SEEDS, 1).hashes();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -122,7 +122,7 @@ class ElectionScenarioTest {
 
     @Test
     void aColdClusterHasALeaderWithinThreeSeconds() {
-        for (long seed = 100; seed < 200; seed++) {
+        for (long seed = 100; seed < 100 + Depth.of(10, 100); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             cluster.leader();
             assertTrue(cluster.world().scheduler().now() <= 3_000_000, "seed " + seed);
@@ -132,7 +132,7 @@ class ElectionScenarioTest {
     @Test
     void aKilledLeaderIsReplacedAtOnceSinceItsConnectionsBreak() {
         List<Long> millis = new ArrayList<>();
-        for (long seed = 200; seed < 300; seed++) {
+        for (long seed = 200; seed < 200 + Depth.of(10, 100); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();
             cluster.run(seed % 7 * 100);
@@ -148,7 +148,7 @@ class ElectionScenarioTest {
 
     @Test
     void aLeaderThatStopsSilentlyIsReplacedWithinThreeTimeouts() {
-        for (long seed = 300; seed < 350; seed++) {
+        for (long seed = 300; seed < 300 + Depth.of(5, 50); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();
             old.pause(60_000_000);

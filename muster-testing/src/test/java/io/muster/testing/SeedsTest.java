@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * like a part of it; {@code -Dmuster.sim.from/count} run others.
  */
 class SeedsTest {
-    private static final long COUNT = 2_000;
+    private static final int COUNT = 2_000;
 
     /** What must have happened at least this often in all of these seeds: otherwise nothing was proven. */
     private static final List<Demand> DEMANDS = List.of(
@@ -109,7 +109,7 @@ class SeedsTest {
     void everySeedKeepsAllPromises() {
         Long single = Long.getLong("muster.sim.seed");
         long from = single != null ? single : Long.getLong("muster.sim.from", 0);
-        long count = single != null ? 1 : Long.getLong("muster.sim.count", COUNT);
+        long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(100, COUNT));
         long started = System.nanoTime();
         Seeds seeds = Seeds.run(from, count, Math.min(2, Runtime.getRuntime().availableProcessors()));
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));

@@ -66,7 +66,7 @@ class SilenceScenarioTest {
 
     @Test
     void aKilledLeaderOfASilentGroupIsReplacedAtOnce() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
             old.crash(SimDisk.Loss.NONE);
@@ -76,7 +76,7 @@ class SilenceScenarioTest {
 
     @Test
     void aLeaderOfASilentGroupThatHangsIsReplacedWithinThreeTimeouts() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
             old.pause(60_000_000);

@@ -11,9 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Outcomes, waiters and waiters that give up, at the same moment. */
+@Tag("deep")
 class CallFutureRaceTest {
     private static final int ROUNDS = 10_000;
     private static final int GONE = -1;

@@ -7,9 +7,11 @@ import io.muster.duty.Race;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers that draw numbers from one session and are done with them, at the same moment. */
+@Tag("deep")
 class NodeSessionRaceTest {
     private static final int CALLS = 3;
 

@@ -14,9 +14,11 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two threads that publish while the delivery starts and ends again and again. */
+@Tag("deep")
 class EventHubRaceTest {
     private static final int EACH = 3;
     // every event is logged, which is right in a node and too much here; held, since loggers are collected

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What one thread publishes and others read: state and fingerprint of a group, phase of the node. */
+@Tag("deep")
 class PublishedStateRaceTest {
     private static final int COMMANDS = 6;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Every interleaving of small scopes. {@code -Dmuster.explore=nodes,terms,campaigns,entries,crashes,heartbeats,states}
  * searches another one, as far as that many states.
  */
+@Tag("deep")
 class ExhaustiveTest {
     private static final int ENOUGH = 4_000_000;
 

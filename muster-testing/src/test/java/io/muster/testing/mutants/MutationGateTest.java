@@ -1,11 +1,13 @@
 package io.muster.testing.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,6 +40,7 @@ class MutationGateTest {
     private static final Path KILLERS = Path.of("src/test/resources/killers.txt");
 
     @Test
+    @Tag("deep")
     void everyMutantIsNoticed() throws Exception {
         List<Mutant> mutants = chosen();
         Map<String, String> known = killers();
@@ -78,6 +82,41 @@ class MutationGateTest {
         List<String> ids =
                 catalogue().stream().map(Mutant::id).sorted(byNumber()).toList();
         assertEquals(IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MU" + n).toList(), ids);
+    }
+
+    /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
+    @Test
+    void everyMutantStillAppliesAndEveryKillerExists() throws Exception {
+        for (Mutant mutant : catalogue()) {
+            assertFalse(mutant.sources().isEmpty(), mutant.id());
+        }
+        try (URLClassLoader tests = testClasses()) {
+            killers()
+                    .forEach((id, killer) ->
+                            assertTrue(exists(killer, tests), id + " is killed by the missing " + killer));
+        }
+    }
+
+    private static boolean exists(String killer, ClassLoader tests) {
+        String name = killer.substring(killer.indexOf(' ') + 1);
+        if (killer.startsWith("script ")) {
+            return Files.exists(Path.of("src/test/resources/scripts", name));
+        }
+        if (killer.startsWith("seed ")) {
+            return name.matches("\\d+");
+        }
+        String[] parts = name.split("[#(]", -1);
+        String file = parts[0].replace('.', '/') + ".class";
+        try (InputStream other = tests.getResourceAsStream(file);
+                InputStream own = MutationGateTest.class.getResourceAsStream("/" + file)) {
+            InputStream found = other != null ? other : own;
+            // A class file holds the names of its methods as plain text.
+            return found != null
+                    && (parts.length == 1
+                            || new String(found.readAllBytes(), StandardCharsets.ISO_8859_1).contains(parts[1]));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Comparator<String> byNumber() {

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes that no seed finds without the invariants of a single node are found by trying everything. */
+@Tag("deep")
 class SearchTest {
     @ParameterizedTest
     @CsvSource({"MU13, S8", "MU14, S9"})

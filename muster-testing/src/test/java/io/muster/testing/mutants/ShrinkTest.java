@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a failing seed leaves behind, with planted bugs. {@code -Dmuster.mutant.report=true} prints the reports. */
+@Tag("deep")
 class ShrinkTest {
     private static final String WHOLE = "repeat with: ";
     private static final Pattern NUMBERS = Pattern.compile("minimised to (\\d+) of (\\d+) faults, .*");

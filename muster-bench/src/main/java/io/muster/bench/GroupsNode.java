@@ -1,4 +1,4 @@
-package io.muster.testing.bench;
+package io.muster.bench;
 
 import io.muster.MusterNode;
 import java.io.BufferedReader;

@@ -1,5 +1,6 @@
-package io.muster.testing;
+package io.muster.bench;
 
+import io.muster.testing.SimCluster;
 import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
@@ -8,7 +9,7 @@ import java.util.Locale;
 /**
  * How fast simulations are: five whole nodes, 100 writes a second through all of them in turn, every invariant checked,
  * in one thread. Prints simulated seconds for each real second, the pauses of the collector included. As a program:
- * {@code java -cp ... io.muster.testing.SimSpeed [SIMULATED_SECONDS]}.
+ * {@code java -cp ... io.muster.bench.SimSpeed [SIMULATED_SECONDS]}.
  */
 public final class SimSpeed {
     private static final int NODES = 5;
@@ -25,21 +26,10 @@ public final class SimSpeed {
      * @param work what happened meanwhile
      */
     public record Measure(double seconds, String work) {
-        /** Slower than this and the seeds of a build take too long. */
-        private static final int SLOW = 200;
-
-        /**
-         * The figure, with a second line that warns if it is low. Never a failure: a machine may be busy.
-         *
-         * @return one or two lines
-         */
+        /** Returns the figure as one line. */
         public String text() {
-            String line = String.format(
+            return String.format(
                     Locale.ROOT, "simulator: %.0f simulated seconds a second of one core (%s)", seconds, work);
-            return seconds >= SLOW
-                    ? line
-                    : line + "\nWARNING: the simulator is slower than " + SLOW
-                            + " simulated seconds a second: measure again on a quiet machine";
         }
     }
 

@@ -1,4 +1,4 @@
-package io.muster.testing.bench;
+package io.muster.bench;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.muster.testing.bench;
+package io.muster.bench;
 
 import io.muster.DataDirectory;
 import io.muster.log.FileDevice;
