@@ -142,7 +142,7 @@ class ElectionScenarioTest {
             millis.add((cluster.world().scheduler().now() - killed) / 1_000);
         }
         millis.sort(null);
-        assertTrue(millis.get(50) <= 1_000, "half of them within a second: " + millis);
+        assertTrue(millis.get(millis.size() / 2) <= 1_000, "half of them within a second: " + millis);
         assertTrue(millis.getLast() <= 2_000, "all within two: " + millis);
     }
 

@@ -233,7 +233,7 @@ class ScenarioTest {
             SimNode leader = cluster.leader();
             slow += leader.status().term() > 5 ? 1 : 0;
         }
-        assertTrue(slow <= 1, slow + " of 1000 cold starts took more than five terms");
+        assertTrue(slow <= 1, slow + " cold starts took more than five terms");
     }
 
     @Test
