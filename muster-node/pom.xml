@@ -53,7 +53,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Looks for inputs that break something; see testing.md. A build only replays those that were found. -->
+    <!-- Looks for inputs that break something; see contributing.md. A build only replays those that were found. -->
     <profile>
       <id>fuzz</id>
       <dependencies>

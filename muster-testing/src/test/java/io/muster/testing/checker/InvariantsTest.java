@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 /** Each invariant has exactly one checker class, and the table in the documentation names that class. */
 class InvariantsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/muster/testing");
-    private static final Path BOOK = Path.of("../src/site/markdown/testing.md");
+    private static final Path PAGE = Path.of("../src/site/markdown/invariants.md");
     private static final Pattern ID = Pattern.compile("public String id\\(\\) \\{\\s+return \"([A-Z]+\\d+)\";");
-    private static final Pattern ROW = Pattern.compile("\\| ([A-Z]+\\d+) \\| (`(\\w+)`|waits) \\| [^|]+ \\|");
+    private static final Pattern ROW = Pattern.compile("\\| ([A-Z]+\\d+) \\| `(\\w+)` \\| [^|]+ \\|[^|]*\\|");
     /** The number of invariants of each kind; K9 is the only one of its kind. */
     private static final Map<String, Integer> CATALOGUE = Map.of("S", 24, "RD", 6, "E", 8, "O", 10, "L", 9);
 
@@ -51,16 +51,13 @@ class InvariantsTest {
         return found;
     }
 
-    /** Rows of the book's table: the class, or "waits". */
+    /** The documented class of each invariant. */
     private static Map<String, String> table() throws IOException {
         Map<String, String> rows = new LinkedHashMap<>();
-        String book = Files.readString(BOOK);
-        int from = book.indexOf("## What is checked");
-        for (String line : book.substring(from, book.indexOf("\n## ", from)).split("\n", -1)) {
+        for (String line : Files.readAllLines(PAGE)) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
-                String cell = row.group(3) == null ? row.group(2) : row.group(3);
-                assertEquals(null, rows.put(row.group(1), cell), row.group(1) + " has two rows in the book");
+                assertEquals(null, rows.put(row.group(1), row.group(2)), row.group(1) + " has two rows in " + PAGE);
             }
         }
         return rows;
@@ -83,13 +80,13 @@ class InvariantsTest {
     }
 
     @Test
-    void theBookNamesTheClassOfEachInvariant() throws IOException {
+    void thePageNamesTheClassOfEachInvariant() throws IOException {
         Map<String, String> expected = new TreeMap<>();
         classes().forEach((id, names) -> expected.put(id, names.getFirst()));
         assertEquals(expected, new TreeMap<>(table()));
     }
 
-    /** A check that nobody has seen fail proves nothing when it is silent. */
+    /** A checker proves nothing unless a test shows that it can fail. */
     @Test
     void eachInvariantIsSeenToBreak() throws IOException {
         StringBuilder all = new StringBuilder();
@@ -99,7 +96,7 @@ class InvariantsTest {
             }
         }
         List<String> unseen = classes().keySet().stream()
-                // what is waited for has a test of its number, of when it is there and when it is not
+                // a liveness checker has a test named after its id
                 .filter(id -> !Pattern.compile(
                                 "breaks\\(\\s*\"" + id + "\"|void " + id.toLowerCase(Locale.ROOT) + "[A-Z]")
                         .matcher(all)
@@ -109,7 +106,7 @@ class InvariantsTest {
     }
 
     @Test
-    void eachClassIsMadeBySomebodyWhoTellsIt() throws IOException {
+    void eachCheckerIsInstantiated() throws IOException {
         StringBuilder all = new StringBuilder();
         try (Stream<Path> files = Files.walk(SOURCES)) {
             for (Path file :
@@ -118,7 +115,7 @@ class InvariantsTest {
             }
         }
         for (List<String> names : classes().values()) {
-            assertTrue(all.indexOf("new " + names.getFirst() + "(") >= 0, "nobody uses " + names.getFirst());
+            assertTrue(all.indexOf("new " + names.getFirst() + "(") >= 0, "no code instantiates " + names.getFirst());
         }
     }
 }

@@ -15,10 +15,10 @@ class FailpointTest {
     private static final Pattern NAME = Pattern.compile("`([A-Z_]+)`");
 
     @Test
-    void theBookNamesEachPlaceOnce() throws IOException {
-        String book = Files.readString(Path.of("../src/site/markdown/testing.md"));
-        int from = book.indexOf("| Before | Failpoints |");
-        List<String> named = NAME.matcher(book.substring(from, book.indexOf("\n\n", from)))
+    void theSimulationPageNamesEachFailpointOnce() throws IOException {
+        String page = Files.readString(Path.of("../src/site/markdown/simulation.md"));
+        int from = page.indexOf("| Before | Failpoints |");
+        List<String> named = NAME.matcher(page.substring(from, page.indexOf("\n\n", from)))
                 .results()
                 .map(MatchResult::group)
                 .map(name -> name.replace("`", ""))

@@ -1,9 +1,10 @@
-package io.muster.cdi.book;
+package io.muster.cdi.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -24,15 +25,18 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What README and book show compiles, and what they link to exists. */
-class BookTest {
-    private static final Path ROOT = Book.ROOT;
+/** Checks the Java blocks, links and class names in the README and the manual. */
+class DocumentationTest {
+    private static final Path ROOT = Checkout.ROOT;
     private static final Pattern BLOCK = Pattern.compile("^```java\\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TYPE =
             Pattern.compile("^(?:public |final |sealed )*(?:class|interface|record|enum) (\\w+)", Pattern.MULTILINE);
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
+    private static final Pattern FENCED = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
+    private static final String MANUAL = "src/site/markdown";
 
-    /** One block of code, with the page it comes from. */
+    /** A code block as a source file. */
     private static final class Block extends SimpleJavaFileObject {
         private final String code;
 
@@ -51,13 +55,15 @@ class BookTest {
     void everyJavaBlockCompiles(@TempDir Path out) throws IOException {
         int blocks = 0;
         for (Path page : pages()) {
+            // one directory per page, so that a block can use the classes of earlier blocks
+            Path classes = Files.createTempDirectory(out, "page");
             Matcher block = BLOCK.matcher(Files.readString(page));
             while (block.find()) {
                 blocks++;
-                compile(page, block.group(1), Files.createDirectory(out.resolve("block" + blocks)));
+                compile(page, block.group(1), classes);
             }
         }
-        assertTrue(blocks > 0, "no java block found: the test looks at the wrong place");
+        assertTrue(blocks > 0, "no Java block found under " + ROOT);
     }
 
     private static void compile(Path page, String code, Path out) {
@@ -65,8 +71,8 @@ class BookTest {
         assertTrue(type.find(), page + ": a java block must be a whole compilation unit:\n" + code);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
-        List<String> options = List.of(
-                "--release", "21", "-proc:none", "-d", out.toString(), "-cp", System.getProperty("java.class.path"));
+        String classPath = out + File.pathSeparator + System.getProperty("java.class.path");
+        List<String> options = List.of("--release", "21", "-proc:none", "-d", out.toString(), "-cp", classPath);
         List<JavaFileObject> units = List.of(new Block(type.group(1), code));
         boolean compiled =
                 compiler.getTask(messages, null, null, options, null, units).call();
@@ -74,26 +80,42 @@ class BookTest {
     }
 
     @Test
-    void everyLinkLeadsToAFile() throws IOException {
+    void everyLinkLeadsToAFileAndHeading() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
-            Matcher link = LINK.matcher(Files.readString(page));
+            Matcher link = LINK.matcher(prose(page));
             while (link.find()) {
-                if (!Files.exists(page.resolveSibling(link.group(1)))) {
-                    broken.add(ROOT.relativize(page) + " -> " + link.group(1));
+                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                String anchor = link.group(2);
+                if (!Files.exists(target) || (anchor != null && !anchors(target).contains(anchor))) {
+                    broken.add(ROOT.relativize(page) + " -> " + link.group());
                 }
             }
         }
         assertEquals(List.of(), broken);
     }
 
+    /** Returns the anchors that GitHub derives from the headings of a page. */
+    private static List<String> anchors(Path page) throws IOException {
+        return HEADING.matcher(prose(page))
+                .results()
+                .map(heading -> heading.group(1).strip().toLowerCase(Locale.ROOT))
+                .map(title -> title.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .toList();
+    }
+
+    private static String prose(Path page) throws IOException {
+        return FENCED.matcher(Files.readString(page)).replaceAll("");
+    }
+
     @Test
-    void everyPageIsInTheIndex() throws IOException {
-        String index = Files.readString(ROOT.resolve("src/site/markdown/index.md"));
-        try (Stream<Path> pages = Files.list(ROOT.resolve("src/site/markdown"))) {
-            List<String> missing = pages.map(page -> page.getFileName().toString())
-                    .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(".md") && !name.equals("index.md"))
-                    .filter(name -> !index.contains("(" + name + ")"))
+    void everyPageIsInTheReadmeTable() throws IOException {
+        List<String> rows = Files.readAllLines(ROOT.resolve("README.md")).stream()
+                .filter(line -> line.startsWith("| ["))
+                .toList();
+        try (Stream<Path> pages = Files.list(ROOT.resolve(MANUAL))) {
+            List<String> missing = pages.map(page -> page.getFileName() + (Files.isDirectory(page) ? "/" : ""))
+                    .filter(name -> rows.stream().noneMatch(row -> row.contains("(" + MANUAL + "/" + name + ")")))
                     .sorted()
                     .toList();
             assertEquals(List.of(), missing);
@@ -101,14 +123,14 @@ class BookTest {
     }
 
     @Test
-    void everyClassOnTheAfternoonPathExists() throws IOException {
+    void everyClassOnTheArchitecturePageExists() throws IOException {
         Set<String> sources = new HashSet<>();
         try (Stream<Path> files = Files.walk(ROOT)) {
             files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".java"))
                     .forEach(name -> sources.add(name.substring(0, name.length() - ".java".length())));
         }
-        String page = Files.readString(ROOT.resolve("src/site/markdown/architecture.md"));
+        String page = Files.readString(ROOT.resolve(MANUAL).resolve("architecture.md"));
         List<String> named = Pattern.compile("`([A-Z]\\w*)(?:\\.step\\(.*?\\))?`")
                 .matcher(page)
                 .results()
@@ -122,9 +144,9 @@ class BookTest {
     }
 
     private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-        try (Stream<Path> book = Files.walk(ROOT.resolve("src/site/markdown"))) {
-            book.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("src/README.md")));
+        try (Stream<Path> manual = Files.walk(ROOT.resolve(MANUAL))) {
+            manual.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
         }
         assertFalse(pages.isEmpty());
         return pages;

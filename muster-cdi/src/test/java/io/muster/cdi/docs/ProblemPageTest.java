@@ -1,4 +1,4 @@
-package io.muster.cdi.book;
+package io.muster.cdi.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page about beans lists every problem that the deployment can report, and no other. */
+/** The bean page lists exactly the problems that deployment can report. */
 class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
-    /** How sources report: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
+    /** The forms of a report: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
     private static final Pattern REPORT = Pattern.compile(
             "(error|warning)\\(\\s*(?:\\w+ \\? (1\\d{3}) : )?(1\\d{3}),|-> (1\\d{3});|\"MUSTER-(1\\d{3}) ");
 
@@ -24,7 +24,7 @@ class ProblemPageTest {
     void pageListsWhatSourcesReport() throws IOException {
         Set<String> reported = new TreeSet<>();
         Set<String> warned = new TreeSet<>();
-        Path sources = Book.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi/extension");
+        Path sources = Checkout.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi/extension");
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String code = Files.readString(file);
@@ -37,11 +37,11 @@ class ProblemPageTest {
                 });
             }
         }
-        // those about keys of beans are on the page of errors, with the other keys
+        // errors.md lists the problems with configuration keys
         reported.removeIf(number -> number.startsWith("15"));
         Set<String> listed = new TreeSet<>();
         Set<String> marked = new TreeSet<>();
-        ROW.matcher(Files.readString(Book.ROOT.resolve("src/site/markdown/replicated-beans.md")))
+        ROW.matcher(Files.readString(Checkout.ROOT.resolve("src/site/markdown/replicated-beans.md")))
                 .results()
                 .forEach(row -> {
                     listed.add(row.group(1));

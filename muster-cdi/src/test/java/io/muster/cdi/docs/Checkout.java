@@ -1,14 +1,14 @@
-package io.muster.cdi.book;
+package io.muster.cdi.docs;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the pages are. */
-final class Book {
+/** Locates the repository root. */
+final class Checkout {
     /** Root of the checkout. */
     static final Path ROOT = root();
 
-    private Book() {}
+    private Checkout() {}
 
     private static Path root() {
         Path at = Path.of("").toAbsolutePath();
