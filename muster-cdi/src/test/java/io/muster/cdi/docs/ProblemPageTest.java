@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The bean page lists exactly the problems that deployment can report. */
 class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
-    /** The forms of a report: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
+    /** Report forms: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
     private static final Pattern REPORT = Pattern.compile(
             "(error|warning)\\(\\s*(?:\\w+ \\? (1\\d{3}) : )?(1\\d{3}),|-> (1\\d{3});|\"MUSTER-(1\\d{3}) ");
 
