@@ -81,20 +81,20 @@ final class Administrator implements Administration {
         if (distinct != changes.size()) {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "a node is changed twice: " + changes);
         }
-        AdminRequest motion = AdminRequest.members(changes);
+        AdminRequest adminRequest = AdminRequest.members(changes);
         // the lasting ones first, the catalogue among them: what is created from then on begins with the new members
         boolean earlier = begun;
-        for (LocalGroup unit : parts.table().lasting().values()) {
-            until(unit, motion, seen -> fulfilled(seen, changes), deadline, earlier);
+        for (LocalGroup unit : parts.table().staticGroups().values()) {
+            until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
         for (LocalGroup unit : parts.groups().values()) {
             // those that have not taken this node in yet, or have let go of it, follow the catalogue by themselves
-            if (parts.table().lasting().containsValue(unit) || hasLeft(unit)) {
+            if (parts.table().staticGroups().containsValue(unit) || hasLeft(unit)) {
                 continue;
             }
             try {
-                until(unit, motion, seen -> fulfilled(seen, changes), deadline, true);
+                until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
             } catch (GroupException deleted) {
                 LOG.log(Level.DEBUG, "it needs no members any more", deleted);
             }
@@ -102,7 +102,7 @@ final class Administrator implements Administration {
     }
 
     private long deadline(Duration timeout) {
-        return parts.surroundings().nanoTime() + timeout.toNanos();
+        return parts.environment().nanoTime() + timeout.toNanos();
     }
 
     private static boolean fulfilled(Status seen, List<MemberChange> changes) {
@@ -170,28 +170,28 @@ final class Administrator implements Administration {
      * @param earlier whether the same has begun in other groups
      */
     private void until(
-            LocalGroup unit, AdminRequest motion, Predicate<Status> fulfilled, long deadline, boolean earlier) {
+            LocalGroup unit, AdminRequest adminRequest, Predicate<Status> fulfilled, long deadline, boolean earlier) {
         MusterException refusal = null;
         boolean begun = earlier;
-        boolean heard = motion.changes().isEmpty();
-        long askAt = parts.surroundings().nanoTime();
+        boolean heard = adminRequest.changes().isEmpty();
+        long askAt = parts.environment().nanoTime();
         long lastAt = deadline - Math.min(LAST_NANOS, (deadline - askAt) / 4);
-        long known = known(unit, motion, deadline, begun);
+        long known = known(unit, adminRequest, deadline, begun);
         while (true) {
             boolean so = isSo(unit.driver().snapshot().status(), known, fulfilled);
-            if (so && (heard || leaves(unit, motion))) {
+            if (so && (heard || leaves(unit, adminRequest))) {
                 return;
             }
             String name = unit.handle().name();
             if (!unit.equals(parts.groups().get(name))) {
                 throw GroupLifetime.deleted(name, null);
             }
-            long now = parts.surroundings().nanoTime();
+            long now = parts.environment().nanoTime();
             if (deadline - now <= 0) {
                 throw refusal == null || begun || so ? unfinished(unit, refusal) : refusal;
             }
             if (askAt - now <= 0 && (refusal == null || lastAt - now > 0)) {
-                Reply reply = ask(unit, motion, deadline - now);
+                Reply reply = ask(unit, adminRequest, deadline - now);
                 refusal = reply.refusal();
                 begun |= refusal == null;
                 if (refusal != null && !refusal.retryable()) {
@@ -200,11 +200,11 @@ final class Administrator implements Administration {
                 long pause = reply.heard() && refusal == null
                         ? parts.config().timing().electionTimeout().toNanos()
                         : PAUSE_NANOS;
-                askAt = parts.surroundings().nanoTime() + pause;
+                askAt = parts.environment().nanoTime() + pause;
                 if (reply.heard() && refusal == null && !heard) {
                     heard = true;
                     // what was under way before is committed by now, and this node may not have heard of it
-                    known = known(unit, motion, deadline, true);
+                    known = known(unit, adminRequest, deadline, true);
                     continue;
                 }
             }
@@ -213,7 +213,7 @@ final class Administrator implements Administration {
                         ? unfinished(unit, null)
                         : new CallInterruptedException("a change of members or leader", null);
             }
-            parts.surroundings().park(this, LOOK_NANOS);
+            parts.environment().park(this, LOOK_NANOS);
         }
     }
 
@@ -224,17 +224,17 @@ final class Administrator implements Administration {
      * @param begun whether something may have begun, so that no failure may say that nothing has
      * @return index
      */
-    private long known(LocalGroup unit, AdminRequest motion, long deadline, boolean begun) {
+    private long known(LocalGroup unit, AdminRequest adminRequest, long deadline, boolean begun) {
         long patience = parts.config().timing().electionTimeout().toNanos();
         while (true) {
-            long left = Math.max(0, deadline - parts.surroundings().nanoTime());
+            long left = Math.max(0, deadline - parts.environment().nanoTime());
             try {
                 unit.handle().catchUp(Duration.ofNanos(Math.min(left, patience)));
                 return unit.state().applied();
             } catch (CallInterruptedException e) {
                 throw begun ? unfinished(unit, null) : e;
             } catch (NoQuorumException | ReadTimeoutException e) {
-                if (leaves(unit, motion)) {
+                if (leaves(unit, adminRequest)) {
                     return unit.state().applied();
                 }
                 if (begun && (left <= patience || hasLeft(unit))) {
@@ -259,9 +259,9 @@ final class Administrator implements Administration {
     }
 
     /** Whether this node was to be removed, and is. */
-    private boolean leaves(LocalGroup unit, AdminRequest motion) {
+    private boolean leaves(LocalGroup unit, AdminRequest adminRequest) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
-        return motion.changes().contains(own) && hasLeft(unit);
+        return adminRequest.changes().contains(own) && hasLeft(unit);
     }
 
     private static boolean isSo(Status seen, long known, Predicate<Status> fulfilled) {
@@ -277,8 +277,8 @@ final class Administrator implements Administration {
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }
 
-    private Reply ask(LocalGroup unit, AdminRequest motion, long nanos) {
-        CallFuture<Boolean> begun = new CallFuture<>(parts.surroundings());
+    private Reply ask(LocalGroup unit, AdminRequest adminRequest, long nanos) {
+        CallFuture<Boolean> begun = new CallFuture<>(parts.environment());
         MembershipCoordinator.Answer answer = refusal -> {
             if (refusal == null) {
                 begun.settle(true);
@@ -287,7 +287,7 @@ final class Administrator implements Administration {
             }
         };
         if (parts.health().failure() != null
-                || !loop.offer(new Request.Run(() -> unit.driver().ask(motion, answer)))) {
+                || !loop.offer(new Request.Run(() -> unit.driver().ask(adminRequest, answer)))) {
             return new Reply(true, parts.health().refusal(null));
         }
         try {

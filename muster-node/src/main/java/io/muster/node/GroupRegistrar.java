@@ -71,8 +71,8 @@ final class GroupRegistrar {
     }
 
     private GroupCatalog.Answer lookedFor(String name, String kind, long deadline) {
-        GroupCatalog catalogue = level(name, deadline);
-        long ended = catalogue.ended();
+        GroupCatalog catalog = level(name, deadline);
+        long ended = catalog.ended();
         return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
     }
 
@@ -85,7 +85,7 @@ final class GroupRegistrar {
     /** What is listed now, and not a while ago. */
     private GroupCatalog level(String name, long deadline) {
         list().handle().catchUp(Duration.ofNanos(left(name, deadline)));
-        return Objects.requireNonNull(table.catalogue());
+        return Objects.requireNonNull(table.catalog());
     }
 
     private long left(String name, long deadline) {
@@ -111,13 +111,13 @@ final class GroupRegistrar {
     }
 
     void delete(String name, Duration timeout) {
-        if (table.catalogue() == null) {
+        if (table.catalog() == null) {
             demandFree(name);
             return;
         }
         long deadline = now() + timeout.toNanos();
-        GroupCatalog catalogue = level(name, deadline);
-        GroupCatalog.Listed known = catalogue.groups().get(name);
+        GroupCatalog catalog = level(name, deadline);
+        GroupCatalog.Listed known = catalog.groups().get(name);
         if (known == null) {
             // one that was created before the application brought along another one of its name can still go
             demandFree(name);
@@ -128,24 +128,24 @@ final class GroupRegistrar {
                 : known.id();
         if (id != 0) {
             ask(name, new GroupCatalog.Delete(name, id), deadline);
-            awaitEnd(name, id, catalogue, deadline);
+            awaitEnd(name, id, catalog, deadline);
         }
     }
 
-    private void awaitEnd(String name, int id, GroupCatalog catalogue, long deadline) {
+    private void awaitEnd(String name, int id, GroupCatalog catalog, long deadline) {
         // until this node has heard of it, it lists the group as it was
         await(
                 name,
                 "it was deleted, and has not ended on a majority",
                 () -> {
-                    GroupCatalog.Listed listed = catalogue.groups().get(name);
+                    GroupCatalog.Listed listed = catalog.groups().get(name);
                     return (listed == null || listed.id() != id) && !runs(name, id);
                 },
                 deadline);
     }
 
     private void demandFree(String name) {
-        if (table.lasting().containsKey(name)) {
+        if (table.staticGroups().containsKey(name)) {
             throw new GroupException(Reason.FIXED, name, "the application brings it along", null);
         }
     }
@@ -153,7 +153,7 @@ final class GroupRegistrar {
     /** By which data members are known in any group. */
     private Map<Long, Long> data() {
         Map<Long, Long> all = new TreeMap<>();
-        for (LocalGroup unit : table.lasting().values()) {
+        for (LocalGroup unit : table.staticGroups().values()) {
             for (Membership.Member each :
                     unit.driver().snapshot().status().committed().members()) {
                 long data = MemberInfo.of(each).data();
@@ -166,7 +166,7 @@ final class GroupRegistrar {
     }
 
     private LocalGroup list() {
-        return Objects.requireNonNull(table.lasting().get(GroupIds.CATALOG_NAME));
+        return Objects.requireNonNull(table.staticGroups().get(GroupIds.CATALOG_NAME));
     }
 
     private GroupCatalog.Answer ask(String name, GroupCatalog.Order order, long deadline) {
@@ -174,7 +174,7 @@ final class GroupRegistrar {
     }
 
     private long now() {
-        return parts.surroundings().nanoTime();
+        return parts.environment().nanoTime();
     }
 
     private static GroupException unfinished(String name, String why) {
@@ -192,7 +192,7 @@ final class GroupRegistrar {
             if (parts.health().failure() != null || parts.health().isStopping()) {
                 throw parts.health().refusal(null);
             }
-            parts.surroundings().park(this, LOOK_NANOS);
+            parts.environment().park(this, LOOK_NANOS);
         }
     }
 }

@@ -97,9 +97,9 @@ public final class NodeAssembly {
     private final MusterConfig config;
     private final Map<String, CommandHandler> handlers;
     private final Map<String, Supplier<CommandHandler>> kinds;
-    private final @Nullable GroupCatalog catalogue;
+    private final @Nullable GroupCatalog catalog;
     private final long schema;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final Storage kept;
     private final @Nullable ClassLoader classLoader;
     private final RandomGenerator random;
@@ -112,8 +112,8 @@ public final class NodeAssembly {
 
     /** Whose data lie where they lie by default. */
     public NodeAssembly(
-            MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment surroundings) {
-        this(config, handlers, Map.of(), schema, surroundings, Storage.STANDARD);
+            MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
+        this(config, handlers, Map.of(), schema, environment, Storage.STANDARD);
     }
 
     public NodeAssembly(
@@ -121,25 +121,25 @@ public final class NodeAssembly {
             Map<String, CommandHandler> handlers,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            NodeEnvironment surroundings,
+            NodeEnvironment environment,
             Storage kept) {
         this.config = config;
         this.handlers = new LinkedHashMap<>(handlers);
         this.kinds = kinds;
-        this.catalogue = kinds.isEmpty() ? null : new GroupCatalog();
-        if (catalogue != null) {
-            this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalogue));
+        this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
+        if (catalog != null) {
+            this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalog));
         }
         this.schema = schema;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.kept = kept;
-        this.random = surroundings.random();
-        this.events = new EventHub(surroundings);
+        this.random = environment.random();
+        this.events = new EventHub(environment);
         this.classLoader = Thread.currentThread().getContextClassLoader();
-        this.admission = new CallLimiter(config.limits(), surroundings);
-        this.clock = new TickClock(surroundings.nanoTime(), config.timing());
+        this.admission = new CallLimiter(config.limits(), environment);
+        this.clock = new TickClock(environment.nanoTime(), config.timing());
         GroupView nothing = () -> "MUSTER-0103 this node is starting";
-        this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, surroundings, nothing)));
+        this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, environment, nothing)));
     }
 
     MusterConfig config() {
@@ -150,8 +150,8 @@ public final class NodeAssembly {
         return events;
     }
 
-    NodeEnvironment surroundings() {
-        return surroundings;
+    NodeEnvironment environment() {
+        return environment;
     }
 
     /** Who waits for something, by group. */
@@ -166,7 +166,7 @@ public final class NodeAssembly {
 
     /** Whether there may be others. */
     boolean createsGroups() {
-        return catalogue != null;
+        return catalog != null;
     }
 
     /**
@@ -174,30 +174,29 @@ public final class NodeAssembly {
      */
     public RunningNode start() {
         GroupIds.of(handlers.keySet());
-        ClusterId cluster = NodeStorage.cluster(config, surroundings, kept);
+        ClusterId cluster = NodeStorage.cluster(config, environment, kept);
         boolean allNamed = !BootstrapHandshake.joins(config)
                 && !config.peers().discovered()
                 && config.peers().list().stream().allMatch(peer -> peer.id() != null);
         if (!allNamed && !cluster.known()) {
-            demandSomebodyToJoin();
-            BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), surroundings);
+            requirePeerToJoin();
+            BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
             return waiting(door, transport -> new ClusterFormation(config, transport, door, discovery(transport)));
         }
         try {
-            return form(
-                    NodeStorage.Origin.founding(namedFounders(), config.node().clusterName()), node -> {});
+            return form(NodeStorage.Origin.founding(namedVoters(), config.node().clusterName()), node -> {});
         } catch (StorageException damage) {
-            OfflineDataDirectory data = mendable(damage);
+            OfflineDataDirectory data = repairable(damage);
             if (data == null || !cluster.known()) {
                 throw damage;
             }
             return waiting(
-                    new BootstrapHandshake(false, surroundings),
+                    new BootstrapHandshake(false, environment),
                     transport -> new AutoRepair(config, damage, data, cluster, transport, discovery(transport)));
         }
     }
 
-    private void demandSomebodyToJoin() {
+    private void requirePeerToJoin() {
         if (config.peers().single()) {
             throw new DeploymentRejectedException(
                     List.of("MUSTER-1509 muster.role: a learner joins a cluster, and there is nobody to ask: name some"
@@ -211,7 +210,7 @@ public final class NodeAssembly {
     }
 
     /** The data that the others may give to this node again; null if that is for a person to decide. */
-    private @Nullable OfflineDataDirectory mendable(StorageException damage) {
+    private @Nullable OfflineDataDirectory repairable(StorageException damage) {
         Path directory = config.storage().dataDirectory();
         boolean alone = !config.peers().discovered()
                 && config.peers().list().stream()
@@ -223,7 +222,7 @@ public final class NodeAssembly {
                 || !config.membership().autopilot().repair()) {
             return null;
         }
-        OfflineDataDirectory data = new OfflineDataDirectory(directory, kept, surroundings);
+        OfflineDataDirectory data = new OfflineDataDirectory(directory, kept, environment);
         if (data.repairedBefore()) {
             LOG.log(
                     Level.ERROR,
@@ -245,17 +244,17 @@ public final class NodeAssembly {
      */
     RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
-        NodeStorage storage = NodeStorage.open(config, origin, ids.values(), surroundings, kept);
+        NodeStorage storage = NodeStorage.open(config, origin, ids.values(), environment, kept);
         try {
             new OrphanedGroups(storage, ids.values(), createsGroups())
                     .settle(config.storage().retired(), ids.keySet());
-            NodeMetadataWriter diary = new NodeMetadataWriter(storage.diary(), surroundings);
-            PeerAdmission acquaintances = new PeerAdmission(config, commands(), diary, surroundings);
+            NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
+            PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
             List<ClusterId> givenUp = ForcedRecovery.givenUp(storage.identity());
-            Transport transport =
-                    open(storage.cluster(), givenUp, acquaintances, diary.now().life());
+            Transport transport = open(
+                    storage.cluster(), givenUp, peerAdmission, metadata.now().life());
             try {
-                return wire(storage, ids, transport, acquaintances, diary, first);
+                return wire(storage, ids, transport, peerAdmission, metadata, first);
             } catch (RuntimeException e) {
                 transport.close();
                 throw e;
@@ -282,7 +281,7 @@ public final class NodeAssembly {
         return all;
     }
 
-    private InitialVoters namedFounders() {
+    private InitialVoters namedVoters() {
         TreeSet<String> ids = new TreeSet<>();
         ids.add(config.node().id());
         for (MusterConfig.Peer peer : config.peers().list()) {
@@ -310,7 +309,7 @@ public final class NodeAssembly {
         LinkTiming timing = LinkTiming.of(
                 config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
         try {
-            return surroundings.transport(new TransportConfig(node.host(), node.port(), self, timing, bounds, door));
+            return environment.transport(new TransportConfig(node.host(), node.port(), self, timing, bounds, door));
         } catch (CannotListenException e) {
             DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
             said.initCause(e);
@@ -331,7 +330,7 @@ public final class NodeAssembly {
         // on a port that the system chose nobody else is to be found
         return name == null || port == 0
                 ? null
-                : Discovery.byName(name, port, peers.pollInterval(), surroundings.resolver(), transport::wakeup);
+                : Discovery.byName(name, port, peers.pollInterval(), environment.resolver(), transport::wakeup);
     }
 
     private int entryBytes() {
@@ -342,22 +341,23 @@ public final class NodeAssembly {
             NodeStorage storage,
             Map<String, Integer> ids,
             Transport transport,
-            PeerAdmission acquaintances,
-            NodeMetadataWriter diary,
+            PeerAdmission peerAdmission,
+            NodeMetadataWriter metadata,
             Consumer<RunningNode> first) {
-        KnownMembers roster = new KnownMembers();
-        AddressBook addresses = new AddressBook(roster, config, diary.now().joins());
+        KnownMembers knownMembers = new KnownMembers();
+        AddressBook addresses =
+                new AddressBook(knownMembers, config, metadata.now().joins());
         NodeContext context =
-                new NodeContext(config, storage.cluster(), addresses, transport, acquaintances, health, metrics);
+                new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, metrics);
         NodeSupervisor life =
                 new NodeSupervisor(context, transport, addresses, discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
         NodeThreads threads = threads(life, loop, storage, context, ids.values());
         long silence = clock.silence(config.timing());
-        FailureDetector liveness = new FailureDetector(context.self(), silence, life);
-        StatusView view = new StatusView(context, liveness, clock, health, threads);
+        FailureDetector failureDetector = new FailureDetector(context.self(), silence, life);
+        StatusView view = new StatusView(context, failureDetector, clock, health, threads);
         GroupFactory maker = new GroupFactory(
-                ids.size(), clock, admission, events, surroundings, random, health, context, loop, view);
+                ids.size(), clock, admission, events, environment, random, health, context, loop, view);
         Map<String, LocalGroup> units = new LinkedHashMap<>();
         for (Map.Entry<String, Integer> group : ids.entrySet()) {
             String name = group.getKey();
@@ -371,10 +371,10 @@ public final class NodeAssembly {
             loop.add(unit.driver());
             units.put(name, unit);
         }
-        GroupTable table = new GroupTable(units, catalogue, kinds.keySet());
+        GroupTable table = new GroupTable(units, catalog, kinds.keySet());
         NodeComponents parts = new NodeComponents(
                 config,
-                roster,
+                knownMembers,
                 table,
                 health,
                 admission,
@@ -383,21 +383,21 @@ public final class NodeAssembly {
                 metrics,
                 threads,
                 storage.log(),
-                diary,
-                storage.letGo(),
-                gauges(transport, liveness),
-                surroundings);
-        diary.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
-        acquaintances.begin(parts::statuses, parts::lasting, () -> parts.endpoints(context));
-        life.begin(parts, liveness, keeper(maker, table, storage));
+                metadata,
+                storage.release(),
+                gauges(transport, failureDetector),
+                environment);
+        metadata.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
+        peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
+        life.begin(parts, failureDetector, keeper(maker, table, storage));
         RunningNode node = new NodeRuntime(parts, loop.requests());
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
-        launch(threads, roster, storage);
+        launch(threads, knownMembers, storage);
         return node;
     }
 
-    private void launch(NodeThreads threads, KnownMembers roster, NodeStorage storage) {
-        warnAboutPeers(roster);
+    private void launch(NodeThreads threads, KnownMembers knownMembers, NodeStorage storage) {
+        warnAboutPeers(knownMembers);
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);
@@ -409,12 +409,12 @@ public final class NodeAssembly {
                 Level.INFO,
                 () -> "node " + config.node().id() + " of cluster "
                         + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
-                        + names(roster));
+                        + names(knownMembers));
     }
 
     private @Nullable GroupReconciler keeper(GroupFactory maker, GroupTable table, NodeStorage storage) {
-        GroupCatalog known = catalogue;
-        LocalGroup list = table.lasting().get(GroupIds.CATALOG_NAME);
+        GroupCatalog known = catalog;
+        LocalGroup list = table.staticGroups().get(GroupIds.CATALOG_NAME);
         if (known == null || list == null) {
             return null;
         }
@@ -426,40 +426,41 @@ public final class NodeAssembly {
             NodeSupervisor life, NodeLoop loop, NodeStorage storage, NodeContext context, Collection<Integer> groups) {
         LogStore log = storage.log();
         MusterConfig.Snapshots how = config.snapshots();
-        DiskSpaceMonitor watermark = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
-        LogMaintenance keeper = new LogMaintenance(log, health, watermark);
+        DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
+        LogMaintenance keeper = new LogMaintenance(log, health, diskMonitor);
         LogWriter writer = new LogWriter(log, loop.events(), keeper.bell()::wake, health::room);
         SnapshotEvents news = new SnapshotEvents(loop.events(), loop.requests(), context);
-        SnapshotWorker courier = new SnapshotWorker(
+        SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(), SnapshotWorker.pace(how.throttle()), random.nextLong() >>> 2, news);
         List<Applier> appliers = new ArrayList<>();
         for (int left = ApplierPool.needed(groups.size(), !kinds.isEmpty()); left > 0; left--) {
-            ApplyProgress pulse = new ApplyProgress(surroundings::nanoTime);
-            SnapshotScheduler taker = new SnapshotScheduler(
+            ApplyProgress applyProgress = new ApplyProgress(environment::nanoTime);
+            SnapshotScheduler scheduler = new SnapshotScheduler(
                     storage.snapshots(),
                     how,
-                    courier.tasks(),
+                    snapshotWorker.tasks(),
                     loop.events(),
                     metrics,
                     () -> log.stats().bytes(),
-                    pulse);
-            appliers.add(new Applier(loop.events(), metrics, classLoader, storage.snapshots(), taker, pulse));
+                    applyProgress);
+            appliers.add(
+                    new Applier(loop.events(), metrics, classLoader, storage.snapshots(), scheduler, applyProgress));
         }
-        loop.serve(writer.tasks(), ApplierPool.of(appliers, groups), courier);
+        loop.serve(writer.tasks(), ApplierPool.of(appliers, groups), snapshotWorker);
         return new NodeThreads(
-                surroundings.worker(loop, loop.bell(), e -> life.fail(NodeHealth.Part.NODE, e)),
-                surroundings.worker(writer, writer.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
+                environment.worker(loop, loop.bell(), e -> life.fail(NodeHealth.Part.NODE, e)),
+                environment.worker(writer, writer.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
                 appliers.stream()
-                        .map(each -> surroundings.worker(each, each.bell(), e -> life.fail(NodeHealth.Part.APPLIER, e)))
+                        .map(each -> environment.worker(each, each.bell(), e -> life.fail(NodeHealth.Part.APPLIER, e)))
                         .toList(),
-                surroundings.worker(keeper, keeper.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
-                surroundings.worker(courier, courier.bell(), e -> life.fail(NodeHealth.Part.LOG, e)));
+                environment.worker(keeper, keeper.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
+                environment.worker(snapshotWorker, snapshotWorker.bell(), e -> life.fail(NodeHealth.Part.LOG, e)));
     }
 
     /**
      * A later edit of the peer list gives addresses; who votes does not change by it, and whoever edits it must know.
      */
-    private void warnAboutPeers(KnownMembers roster) {
+    private void warnAboutPeers(KnownMembers knownMembers) {
         TreeSet<String> named = new TreeSet<>();
         for (MusterConfig.Peer peer : config.peers().list()) {
             String id = peer.id();
@@ -468,7 +469,7 @@ public final class NodeAssembly {
             }
         }
         named.add(config.node().id());
-        TreeSet<String> members = new TreeSet<>(names(roster));
+        TreeSet<String> members = new TreeSet<>(names(knownMembers));
         boolean names = config.peers().list().stream().anyMatch(peer -> peer.id() != null);
         if (names && !members.isEmpty() && !named.equals(members)) {
             LOG.log(
@@ -478,13 +479,13 @@ public final class NodeAssembly {
         }
     }
 
-    private static List<String> names(KnownMembers roster) {
-        return roster.members().values().stream().map(MemberInfo::id).toList();
+    private static List<String> names(KnownMembers knownMembers) {
+        return knownMembers.members().values().stream().map(MemberInfo::id).toList();
     }
 
-    private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector liveness) {
+    private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector failureDetector) {
         Map<String, LongSupplier> gauges = new TreeMap<>();
-        gauges.put("muster_members_healthy", liveness::reached);
+        gauges.put("muster_members_healthy", failureDetector::reached);
         if (transport instanceof NioTransport sockets) {
             TransportStats stats = sockets.stats();
             gauges.put("muster_transport_connections", stats::open);

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * What a running node consists of.
  *
  * @param config configuration in force
- * @param roster who the members are
+ * @param knownMembers who the members are
  * @param table the groups by name, in the order of the API
  * @param health where the node is in its life
  * @param admission the door for calls
@@ -45,14 +45,14 @@ import java.util.stream.Stream;
  * @param counters counters of calls and applies
  * @param threads the threads
  * @param log the log, for its counters
- * @param diary writes what the node must remember of others
- * @param letGo lets go of the data directory
+ * @param metadata writes what the node must remember of others
+ * @param release lets go of the data directory
  * @param gauges further values by name
- * @param surroundings clocks and threads
+ * @param environment clocks and threads
  */
 record NodeComponents(
         MusterConfig config,
-        KnownMembers roster,
+        KnownMembers knownMembers,
         GroupTable table,
         NodeHealth health,
         CallLimiter admission,
@@ -61,10 +61,10 @@ record NodeComponents(
         NodeMetrics counters,
         NodeThreads threads,
         LogStore log,
-        NodeMetadataWriter diary,
-        Runnable letGo,
+        NodeMetadataWriter metadata,
+        Runnable release,
         Map<String, LongSupplier> gauges,
-        NodeEnvironment surroundings) {
+        NodeEnvironment environment) {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long LOOK_NANOS = 1_000_000;
 
@@ -78,17 +78,17 @@ record NodeComponents(
         threads.loop().stop();
         var unusedLoop = end(threads.loop(), "muster-loop", deadline);
         threads.appliers().forEach(Worker::stop);
-        threads.housekeeper().stop();
-        threads.courier().stop();
+        threads.maintenance().stop();
+        threads.snapshotWorker().stop();
         threads.log().stop();
         List<CompletableFuture<?>> writers = new ArrayList<>();
 
         writers.add(end(threads.log(), "muster-log", deadline));
-        writers.add(end(threads.housekeeper(), "muster-bg", deadline));
-        writers.add(end(threads.courier(), "muster-courier", deadline));
+        writers.add(end(threads.maintenance(), "muster-bg", deadline));
+        writers.add(end(threads.snapshotWorker(), "muster-courier", deadline));
         threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
-        await(() -> !diary.isDurable() && health.failure() == null, deadline);
-        CompletableFuture<?> page = diary.close();
+        await(() -> !metadata.isDurable() && health.failure() == null, deadline);
+        CompletableFuture<?> page = metadata.close();
         await(() -> !page.isDone(), deadline);
         if (!page.isDone()) {
             leftBehind("muster-diary");
@@ -96,14 +96,14 @@ record NodeComponents(
         writers.add(page);
         CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
         if (all.isDone()) {
-            letGo.run();
+            release.run();
         } else {
-            var unused = all.thenRun(letGo);
+            var unused = all.thenRun(release);
         }
     }
 
     private CompletableFuture<?> end(Worker thread, String name, long deadline) {
-        if (!thread.join(Math.max(LOOK_NANOS, deadline - surroundings.nanoTime()))) {
+        if (!thread.join(Math.max(LOOK_NANOS, deadline - environment.nanoTime()))) {
             leftBehind(name);
         }
         return thread.ended();
@@ -119,8 +119,8 @@ record NodeComponents(
     void await(BooleanSupplier busy, long until) {
         // a stop in order is worth its time also to a thread that was interrupted, but must not spin for it
         boolean interrupted = Thread.interrupted();
-        while (busy.getAsBoolean() && until - surroundings.nanoTime() > 0) {
-            surroundings.park(this, LOOK_NANOS);
+        while (busy.getAsBoolean() && until - environment.nanoTime() > 0) {
+            environment.park(this, LOOK_NANOS);
             interrupted |= Thread.interrupted();
         }
         if (interrupted) {
@@ -134,8 +134,8 @@ record NodeComponents(
     }
 
     /** The same of the groups that run as long as the node: every member has them, at any time. */
-    List<Status> lasting() {
-        return statuses(table.lasting());
+    List<Status> staticGroups() {
+        return statuses(table.staticGroups());
     }
 
     private static List<Status> statuses(Map<String, LocalGroup> groups) {
@@ -147,7 +147,7 @@ record NodeComponents(
     /** Where members may be dialled, the leaders first. */
     List<String> endpoints(NodeContext context) {
         List<String> all = new ArrayList<>();
-        Stream.concat(statuses().stream().map(Status::leader), roster.members().keySet().stream())
+        Stream.concat(statuses().stream().map(Status::leader), knownMembers.members().keySet().stream())
                 .map(context::addressOf)
                 .filter(Objects::nonNull)
                 .forEach(all::add);
@@ -175,7 +175,7 @@ record NodeComponents(
     private void add(SortedMap<String, Long> values, String name, LocalGroup unit) {
         String label = "{group=\"" + name + "\"}";
         var status = unit.driver().snapshot().status();
-        long leads = view.leadingTerm(unit.driver().snapshot(), surroundings.nanoTime()) > 0 ? 1 : 0;
+        long leads = view.leadingTerm(unit.driver().snapshot(), environment.nanoTime()) > 0 ? 1 : 0;
         values.put("muster_raft_term" + label, status.term());
         values.put("muster_raft_is_leader" + label, leads);
         values.put("muster_raft_commit_index" + label, status.commit());

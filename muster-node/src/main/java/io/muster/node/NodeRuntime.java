@@ -72,7 +72,7 @@ final class NodeRuntime implements RunningNode {
                         group,
                         unit.driver().snapshot(),
                         unit.state(),
-                        parts.surroundings().nanoTime());
+                        parts.environment().nanoTime());
     }
 
     @Override
@@ -83,14 +83,14 @@ final class NodeRuntime implements RunningNode {
                         group,
                         unit.driver().snapshot(),
                         unit.state(),
-                        parts.surroundings().nanoTime());
+                        parts.environment().nanoTime());
     }
 
     @Override
     public long leadingTerm(String group) {
         return parts.view()
                 .leadingTerm(
-                        unit(group).driver().snapshot(), parts.surroundings().nanoTime());
+                        unit(group).driver().snapshot(), parts.environment().nanoTime());
     }
 
     @Override
@@ -123,7 +123,7 @@ final class NodeRuntime implements RunningNode {
         if (!closing.compareAndSet(false, true)) {
             return;
         }
-        long deadline = parts.surroundings().nanoTime()
+        long deadline = parts.environment().nanoTime()
                 + parts.config().shutdownTimeout().toNanos();
         // the rest is for the threads, which must have ended before the directory is free
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
@@ -182,7 +182,7 @@ final class NodeRuntime implements RunningNode {
 
     /** For what takes a few round trips if the others are there. */
     private void awaitBriefly(BooleanSupplier busy, long deadline) {
-        long enough = parts.surroundings().nanoTime()
+        long enough = parts.environment().nanoTime()
                 + parts.config().timing().electionTimeout().toNanos();
         await(busy, Math.min(deadline, enough));
     }

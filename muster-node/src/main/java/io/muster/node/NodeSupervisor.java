@@ -63,9 +63,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private long nextRefresh;
     private long ticks;
     private Iterator<Map.Entry<String, LocalGroup>> looks = Collections.emptyIterator();
-    private final PeerAdmission acquaintances;
+    private final PeerAdmission peerAdmission;
     private @Nullable NodeComponents parts;
-    private @Nullable FailureDetector liveness;
+    private @Nullable FailureDetector failureDetector;
     private @Nullable GroupReconciler keeper;
 
     NodeSupervisor(
@@ -77,7 +77,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             CallLimiter admission,
             EventHub events) {
         this.config = context.config();
-        this.acquaintances = context.acquaintances();
+        this.peerAdmission = context.peerAdmission();
         this.transport = transport;
         this.addresses = addresses;
         this.discovery = discovery;
@@ -90,29 +90,29 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     void begin(NodeComponents all, FailureDetector peers, @Nullable GroupReconciler groups) {
         parts = all;
         keeper = groups;
-        liveness = peers;
+        failureDetector = peers;
         follow(all, peers, 0);
     }
 
     /** Looks up who the members are now, and connects with them. */
     private void follow(NodeComponents all, FailureDetector peers, long now) {
-        all.roster()
+        all.knownMembers()
                 .follow(all.groups().values().stream()
                         .map(unit -> unit.driver().snapshot().status().membership())
                         .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
-        peers.follow(all.roster().members().keySet());
+        peers.follow(all.knownMembers().members().keySet());
     }
 
     @Override
     public void ticked(long now) {
-        if (parts != null && liveness != null && parts.roster().isOutdated() && --followIn <= 0) {
-            follow(parts, liveness, now);
+        if (parts != null && failureDetector != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
+            follow(parts, failureDetector, now);
             // all groups are asked: while one after the other changes, that must not be all that this node does
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
-        acquaintances.tick(now);
-        if (parts != null && acquaintances.takeTurned()) {
+        peerAdmission.tick(now);
+        if (parts != null && peerAdmission.takeTurned()) {
             addresses.renewAll();
         }
         discover(now);
@@ -120,8 +120,8 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         if (book != null) {
             transport.peers(book);
         }
-        if (liveness != null) {
-            liveness.tick(transport, now);
+        if (failureDetector != null) {
+            failureDetector.tick(transport, now);
         }
         if (keeper != null) {
             keeper.tick(now);
@@ -145,20 +145,21 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         if (found != null) {
             addresses.lookedUp(found);
         }
-        if (liveness != null && (found != null || !refreshed || nextRefresh - now <= 0)) {
+        if (failureDetector != null && (found != null || !refreshed || nextRefresh - now <= 0)) {
             if (refreshed) {
-                addresses.askSilent(liveness::alive);
+                addresses.askSilent(failureDetector::alive);
             }
             refreshed = true;
             // whoever is no member yet asks to be one, in all groups
-            boolean joins = parts != null && acquaintances.joins();
-            boolean asks = joins || (parts != null && parts.roster().members().isEmpty());
+            boolean joins = parts != null && peerAdmission.joins();
+            boolean asks =
+                    joins || (parts != null && parts.knownMembers().members().isEmpty());
             if (joins) {
                 addresses.askAll();
             }
             Set<Long> leaders = new TreeSet<>();
             if (parts != null) {
-                parts.lasting().forEach(status -> leaders.add(status.leader()));
+                parts.staticGroups().forEach(status -> leaders.add(status.leader()));
             }
             addresses.leadersAre(leaders);
             Duration pause = asks
@@ -167,7 +168,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
                             ? config.timing().electionTimeout()
                             : config.peers().pollInterval();
             nextRefresh = now + pause.toNanos();
-            addresses.refresh(liveness::alive);
+            addresses.refresh(failureDetector::alive);
         }
     }
 
@@ -180,7 +181,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         unit.watches().look();
         PublishedStatus seen = unit.driver().snapshot();
         if (health.room() == LogSpace.NONE) {
-            unit.driver().steward().stepAside(seen.status());
+            unit.driver().coordinator().stepAside(seen.status());
         }
         unit.driver().quorum(parts.view().quorum(seen, now));
         String reason = parts.view().reason(seen, unit.state(), now);
@@ -205,7 +206,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
 
     @Override
     public boolean mayCount(long peer) {
-        return acquaintances.mayCount(peer);
+        return peerAdmission.mayCount(peer);
     }
 
     @Override
@@ -272,10 +273,10 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     /** Not for groups that were created: a thousand of them would say the same, and hold up the loop meanwhile. */
     private void forEachGroup(AboutMember about, long peer) {
         if (parts != null) {
-            String known = parts.roster().nameOf(peer);
+            String known = parts.knownMembers().nameOf(peer);
             String id = known == null ? "?" : known;
             parts.table()
-                    .lasting()
+                    .staticGroups()
                     .forEach((name, unit) -> events.publish(
                             about.event(name, unit.driver().snapshot().status().term(), id)));
         }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /** Makes nodes, on real files and sockets unless told otherwise. Found by {@link java.util.ServiceLoader}. */
 public final class RuntimeFactory implements NodeFactory {
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
 
     /** For the service loader. */
     public RuntimeFactory() {
@@ -26,10 +26,10 @@ public final class RuntimeFactory implements NodeFactory {
     /**
      * Makes nodes on something else than files, sockets and threads.
      *
-     * @param surroundings of all nodes that it starts
+     * @param environment of all nodes that it starts
      */
-    public RuntimeFactory(NodeEnvironment surroundings) {
-        this.surroundings = surroundings;
+    public RuntimeFactory(NodeEnvironment environment) {
+        this.environment = environment;
     }
 
     @Override
@@ -44,11 +44,11 @@ public final class RuntimeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
-        return new NodeAssembly(config, groups, kinds, schema, surroundings, storage).start();
+        return new NodeAssembly(config, groups, kinds, schema, environment, storage).start();
     }
 
     @Override
     public DataDirectory data(Path directory, Storage storage) {
-        return new OfflineDataDirectory(directory, storage, surroundings);
+        return new OfflineDataDirectory(directory, storage, environment);
     }
 }

@@ -62,7 +62,7 @@ final class StartingNode implements RunningNode {
         this.missing = beginning.missing();
         Bell bell = new Bell();
         bell.wakeBy(transport::wakeup);
-        this.worker = assembly.surroundings().worker(new Asking(), bell, this::fail);
+        this.worker = assembly.environment().worker(new Asking(), bell, this::fail);
     }
 
     StartingNode begin() {

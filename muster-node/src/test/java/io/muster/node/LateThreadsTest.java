@@ -50,18 +50,18 @@ class LateThreadsTest extends WithCluster {
         return new CompletableFuture<T>().orTimeout(2, TimeUnit.MINUTES);
     }
 
-    private RunningNode start(NodeEnvironment surroundings) {
+    private RunningNode start(NodeEnvironment environment) {
         RunningNode node = new NodeAssembly(
-                        cluster.config(0), Map.of(GROUP, journal), cluster.kinds, 0, surroundings, Storage.STANDARD)
+                        cluster.config(0), Map.of(GROUP, journal), cluster.kinds, 0, environment, Storage.STANDARD)
                 .start();
         nodes.add(node);
         return node;
     }
 
-    private RunningNode startWithKinds(NodeEnvironment surroundings) {
+    private RunningNode startWithKinds(NodeEnvironment environment) {
         cluster = Cluster.of(directory, 1);
         cluster.kinds = Map.of("journal", Journal::new);
-        RunningNode node = start(surroundings);
+        RunningNode node = start(environment);
         node.awaitLeader(GROUP, TIMEOUT);
         return node;
     }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapHandshake implements HandshakePolicy {
     private final boolean founds;
     private volatile int known = 1;
-    private final NodeEnvironment surroundings;
-    private final RecentRejections rebuffs = new RecentRejections();
+    private final NodeEnvironment environment;
+    private final RecentRejections rejections = new RecentRejections();
 
-    public BootstrapHandshake(boolean founds, NodeEnvironment surroundings) {
+    public BootstrapHandshake(boolean founds, NodeEnvironment environment) {
         this.founds = founds;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     /** Whether a node joins a cluster that others found: a founder votes from the first entry on. */
@@ -41,17 +41,17 @@ public final class BootstrapHandshake implements HandshakePolicy {
     }
 
     /** So many founders are known by now, this node included. */
-    void counts(int founders) {
-        known = founders;
+    void counts(int initialVoters) {
+        known = initialVoters;
     }
 
     @Override
     public void refused(PeerAddress address, DisconnectReason reason, String text) {
-        rebuffs.add(address, reason, text, surroundings.nanoTime());
+        rejections.add(address, reason, text, environment.nanoTime());
     }
 
     /** Who is refused by whom, to be put behind a reason; empty if nobody is. */
-    String rebuffs() {
-        return rebuffs.text(surroundings.nanoTime());
+    String rejections() {
+        return rejections.text(environment.nanoTime());
     }
 }

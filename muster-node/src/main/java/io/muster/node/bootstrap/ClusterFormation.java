@@ -122,15 +122,15 @@ public final class ClusterFormation implements StartupPhase {
             askAt = now + PAUSE_NANOS;
             transport.peers(new ArrayList<>(listed));
         }
-        door.counts(founders().size());
+        door.counts(initialVoters().size());
         if (joins) {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
         if (complete()) {
-            NodeStorage.Origin founders = NodeStorage.Origin.founding(
-                    InitialVoters.of(founders()), config.node().clusterName());
-            boolean ours = !cluster.known() || cluster.equals(founders.cluster());
-            return Optional.of(ours ? founders : NodeStorage.Origin.joining(cluster));
+            NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(
+                    InitialVoters.of(initialVoters()), config.node().clusterName());
+            boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
+            return Optional.of(ours ? initialVoters : NodeStorage.Origin.joining(cluster));
         }
         // a founder waits for the other founders, but not for those who will never answer
         long patience = 2 * config.timing().electionTimeout().toNanos();
@@ -140,7 +140,7 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     private boolean complete() {
-        int count = founders().size();
+        int count = initialVoters().size();
         boolean all = silent().isEmpty();
         return config.peers().discovered()
                 ? (all || restIsGone())
@@ -154,7 +154,7 @@ public final class ClusterFormation implements StartupPhase {
     private boolean restIsGone() {
         long patience = GONE_AFTER * config.timing().electionTimeout().toNanos();
         int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
-        return now - changedAt > patience && 2 * founders().size() > nodes;
+        return now - changedAt > patience && 2 * initialVoters().size() > nodes;
     }
 
     private boolean answers(String id) {
@@ -168,7 +168,7 @@ public final class ClusterFormation implements StartupPhase {
                         || answers(config.node().id()));
     }
 
-    private Set<String> founders() {
+    private Set<String> initialVoters() {
         Set<String> all = new TreeSet<>(named);
         heard.values().stream().filter(answer -> answer.founds).forEach(answer -> all.add(answer.id));
         return all;
@@ -181,12 +181,12 @@ public final class ClusterFormation implements StartupPhase {
     @Override
     public String missing() {
         String open = silent().isEmpty() ? "" : "waiting for an answer of " + silent();
-        String refused = door.rebuffs();
+        String refused = door.rejections();
         if (joins) {
             return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
         }
         if (!config.peers().discovered()) {
-            return open + " to form a cluster; known are " + founders() + refused;
+            return open + " to form a cluster; known are " + initialVoters() + refused;
         }
         int expect = config.peers().bootstrapExpect();
         if (expect == 0) {
@@ -194,8 +194,8 @@ public final class ClusterFormation implements StartupPhase {
                     + " muster.bootstrap.expect must say how many nodes do" + (open.isEmpty() ? "" : "; " + open)
                     + trouble();
         }
-        int count = founders().size();
-        return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + founders()
+        int count = initialVoters().size();
+        return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + initialVoters()
                 + (count > expect ? "; these are too many to found a cluster, correct one of both" : "")
                 + (open.isEmpty() ? "" : "; " + open)
                 + (lookedUp && !isListed() ? "; the address of this node is not listed yet" : "")
@@ -203,7 +203,8 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     private String trouble() {
-        return (discovery == null || discovery.failure().isEmpty() ? "" : "; " + discovery.failure()) + door.rebuffs();
+        return (discovery == null || discovery.failure().isEmpty() ? "" : "; " + discovery.failure())
+                + door.rejections();
     }
 
     @Override

@@ -18,12 +18,12 @@ public final class CallFuture<T> extends CompletableFuture<T> {
     /** Outcome that has been settled, though the future may not show it yet. */
     private record Settled(@Nullable Object value, @Nullable Throwable failure) {}
 
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     // null, the thread that waits, or a Settled
     private final AtomicReference<@Nullable Object> state = new AtomicReference<>();
 
-    public CallFuture(NodeEnvironment surroundings) {
-        this.surroundings = surroundings;
+    public CallFuture(NodeEnvironment environment) {
+        this.environment = environment;
     }
 
     /**
@@ -59,7 +59,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
                 if (seen instanceof Thread waiter) {
                     LockSupport.unpark(waiter);
                 } else {
-                    surroundings.run("muster-answer", () -> show(outcome));
+                    environment.run("muster-answer", () -> show(outcome));
                 }
                 return true;
             }
@@ -88,13 +88,13 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             return;
         }
         boolean bounded = nanos < Long.MAX_VALUE;
-        long deadline = surroundings.nanoTime() + nanos;
+        long deadline = environment.nanoTime() + nanos;
         while (state.get() == self && !isDone()) {
-            long left = bounded ? deadline - surroundings.nanoTime() : Long.MAX_VALUE;
+            long left = bounded ? deadline - environment.nanoTime() : Long.MAX_VALUE;
             if (left <= 0 || self.isInterrupted()) {
                 break;
             }
-            surroundings.park(this, left);
+            environment.park(this, left);
         }
         if (!state.compareAndSet(self, null) && state.get() instanceof Settled outcome) {
             show(outcome);
@@ -112,9 +112,9 @@ public final class CallFuture<T> extends CompletableFuture<T> {
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         long nanos = unit.toNanos(timeout);
-        long start = surroundings.nanoTime();
+        long start = environment.nanoTime();
         await(nanos);
-        return super.get(Math.max(0, nanos - (surroundings.nanoTime() - start)), TimeUnit.NANOSECONDS);
+        return super.get(Math.max(0, nanos - (environment.nanoTime() - start)), TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -24,7 +24,7 @@ public final class CallLimiter {
     private final int callsMax;
     private final long bytesMax;
     private final boolean waits;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
@@ -33,8 +33,8 @@ public final class CallLimiter {
     private final Condition room = lock.newCondition();
     private volatile @Nullable Function<@Nullable CommandId, MusterException> shut;
 
-    public CallLimiter(MusterConfig.Limits limits, NodeEnvironment surroundings) {
-        this.surroundings = surroundings;
+    public CallLimiter(MusterConfig.Limits limits, NodeEnvironment environment) {
+        this.environment = environment;
         this.callsMax = limits.queue();
         this.bytesMax = limits.inflightBytes();
         this.waits = limits.waits();
@@ -83,12 +83,12 @@ public final class CallLimiter {
             while (true) {
                 // whoever leaves looks for waiters afterwards, so it sees this one or this one sees the room
                 MusterException refusal = ask(size, id);
-                long left = deadline - surroundings.nanoTime();
+                long left = deadline - environment.nanoTime();
                 if (!(refusal instanceof OverloadedException) || left <= 0) {
                     return refusal;
                 }
                 try {
-                    left = surroundings.await(room, left);
+                    left = environment.await(room, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return refusal;

@@ -65,9 +65,9 @@ public final class NodeSessions {
     }
 
     /** Takes what was refused since the last call. */
-    public void takeRefused(Consumer<Drawn> taker) {
+    public void takeRefused(Consumer<Drawn> scheduler) {
         for (Drawn next = refused.poll(); next != null; next = refused.poll()) {
-            taker.accept(next);
+            scheduler.accept(next);
         }
     }
 

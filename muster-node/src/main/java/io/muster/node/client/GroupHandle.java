@@ -53,41 +53,41 @@ public final class GroupHandle implements Group, AsyncReads {
     private final CallLimiter admission;
     private final Mailbox<Request> requests;
     private final NodeMetrics metrics;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final GroupReads reads;
-    private final GroupLifetime tenure;
+    private final GroupLifetime lifetime;
     private final Supplier<UUID> cluster;
     private final Supplier<ClusterStatus> status;
 
     public GroupHandle(
-            GroupContext wiring,
+            GroupContext groupContext,
             CommandHandler handler,
             CallLimiter admission,
             Mailbox<Request> requests,
             GroupReads reads,
             Supplier<ClusterStatus> status) {
-        this.id = wiring.id();
-        this.name = wiring.name();
-        this.config = wiring.node().config();
+        this.id = groupContext.id();
+        this.name = groupContext.name();
+        this.config = groupContext.node().config();
         this.handler = handler;
-        this.state = wiring.state();
-        this.sessions = wiring.sessions();
+        this.state = groupContext.state();
+        this.sessions = groupContext.sessions();
         this.admission = admission;
         this.requests = requests;
-        this.metrics = wiring.node().metrics();
-        this.surroundings = wiring.surroundings();
+        this.metrics = groupContext.node().metrics();
+        this.environment = groupContext.environment();
         this.reads = reads;
-        this.tenure = wiring.tenure();
-        this.cluster = () -> clusterOf(wiring);
+        this.lifetime = groupContext.lifetime();
+        this.cluster = () -> clusterOf(groupContext);
         this.status = status;
     }
 
     /** What positions of clients belong to: for a group that may have had namesakes each of them is a cluster apart. */
-    private static UUID clusterOf(GroupContext wiring) {
-        UUID cluster = wiring.node().cluster();
-        return wiring.id() > 0
+    private static UUID clusterOf(GroupContext groupContext) {
+        UUID cluster = groupContext.node().cluster();
+        return groupContext.id() > 0
                 ? cluster
-                : new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() ^ wiring.id());
+                : new UUID(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits() ^ groupContext.id());
     }
 
     boolean mayHaveHadNamesake() {
@@ -151,7 +151,7 @@ public final class GroupHandle implements Group, AsyncReads {
             refusal = full(call.id);
         }
         if (refusal == null) {
-            tenure.answer(call);
+            lifetime.answer(call);
         }
         return refusal == null ? new Submitted(named.id, call.future) : refused(named, refusal);
     }
@@ -204,10 +204,10 @@ public final class GroupHandle implements Group, AsyncReads {
                         named.id,
                         session,
                         named.fresh,
-                        surroundings.nanoTime() + options.timeout().toNanos(),
+                        environment.nanoTime() + options.timeout().toNanos(),
                         options.forward(),
                         key),
-                new CallFuture<>(surroundings),
+                new CallFuture<>(environment),
                 admission);
     }
 

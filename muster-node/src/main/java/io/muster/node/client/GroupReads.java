@@ -45,12 +45,12 @@ public final class GroupReads {
 
     private final int group;
     private final GroupStateMachine state;
-    private final GroupLifetime tenure;
-    private final ReadLeases proofs;
+    private final GroupLifetime lifetime;
+    private final ReadLeases readLeases;
     private final CallLimiter admission;
     private final Mailbox<Request> requests;
     private final NodeMetrics metrics;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final Supplier<@Nullable MusterException> refusal;
     private final @Nullable StepObserver observer;
     private final AtomicLong leaseRenewed = new AtomicLong(Long.MIN_VALUE);
@@ -62,18 +62,18 @@ public final class GroupReads {
      * @param refusal why the state cannot be read at all now, null if it can
      */
     public GroupReads(
-            GroupContext wiring,
-            ReadLeases proofs,
+            GroupContext groupContext,
+            ReadLeases readLeases,
             CallLimiter admission,
             Mailbox<Request> requests,
             Supplier<@Nullable MusterException> refusal) {
-        this.group = wiring.id();
-        this.state = wiring.state();
-        this.tenure = wiring.tenure();
-        this.metrics = wiring.node().metrics();
-        this.surroundings = wiring.surroundings();
-        this.observer = wiring.surroundings().observer();
-        this.proofs = proofs;
+        this.group = groupContext.id();
+        this.state = groupContext.state();
+        this.lifetime = groupContext.lifetime();
+        this.metrics = groupContext.node().metrics();
+        this.environment = groupContext.environment();
+        this.observer = groupContext.environment().observer();
+        this.readLeases = readLeases;
         this.admission = admission;
         this.requests = requests;
         this.refusal = refusal;
@@ -96,7 +96,7 @@ public final class GroupReads {
 
         Reading(ReadOptions options, long seen, Supplier<T> query) {
             this.level = options.level();
-            this.deadline = surroundings.nanoTime() + options.timeout().toNanos();
+            this.deadline = environment.nanoTime() + options.timeout().toNanos();
             this.maxNanos = options.maxStaleness().map(Duration::toNanos).orElse(0L);
             this.seen = seen;
             this.query = query;
@@ -119,7 +119,7 @@ public final class GroupReads {
                     && switch (level) {
                         case LINEARIZABLE -> false;
                         case LEASE -> leased();
-                        case SESSION -> proofs.known() && caughtUp();
+                        case SESSION -> readLeases.known() && caughtUp();
                         case BOUNDED -> young();
                         case LOCAL -> true;
                     };
@@ -130,7 +130,7 @@ public final class GroupReads {
             if (lease == null || state.applied() < lease.index()) {
                 return false;
             }
-            if (lease.renewAt() - surroundings.nanoTime() <= 0) {
+            if (lease.renewAt() - environment.nanoTime() <= 0) {
                 renew(ReadCall.Need.LEADER, leaseRenewed, lease.until());
             }
             ends = true;
@@ -139,8 +139,8 @@ public final class GroupReads {
 
         /** The lease of this node if it holds now. */
         private ReadLeases.@Nullable Lease lease() {
-            ReadLeases.Lease lease = outlived ? null : proofs.lease();
-            return lease != null && lease.until() - surroundings.nanoTime() > 0 ? lease : null;
+            ReadLeases.Lease lease = outlived ? null : readLeases.lease();
+            return lease != null && lease.until() - environment.nanoTime() > 0 ? lease : null;
         }
 
         private boolean caughtUp() {
@@ -153,11 +153,11 @@ public final class GroupReads {
         }
 
         private boolean young() {
-            if (!proofs.known()) {
+            if (!readLeases.known()) {
                 return false;
             }
-            long levelAt = proofs.levelAt();
-            long left = levelAt + maxNanos - surroundings.nanoTime();
+            long levelAt = readLeases.levelAt();
+            long left = levelAt + maxNanos - environment.nanoTime();
             if (left > 0 && left < maxNanos / 2) {
                 renew(ReadCall.Need.QUORUM, levelRenewed, levelAt);
             }
@@ -168,7 +168,7 @@ public final class GroupReads {
 
         /** Asks the loop for what is missing. */
         CallFuture<Boolean> ask(boolean waits) {
-            if (level == Consistency.BOUNDED && confirmed && deadline - surroundings.nanoTime() <= 0) {
+            if (level == Consistency.BOUNDED && confirmed && deadline - environment.nanoTime() <= 0) {
                 throw new ReadTimeoutException("no answer of the quorum was young enough");
             }
             ReadLeases.Lease lease = level == Consistency.LEASE ? lease() : null;
@@ -178,7 +178,7 @@ public final class GroupReads {
             ReadCall.Need need =
                     switch (level) {
                         case LEASE -> ReadCall.Need.LEADER;
-                        case SESSION -> proofs.known() ? ReadCall.Need.SEEN : ReadCall.Need.QUORUM;
+                        case SESSION -> readLeases.known() ? ReadCall.Need.SEEN : ReadCall.Need.QUORUM;
                         case LINEARIZABLE, BOUNDED, LOCAL -> ReadCall.Need.QUORUM;
                     };
             confirmed = true;
@@ -186,14 +186,14 @@ public final class GroupReads {
         }
 
         T answer() {
-            return state.read(query, deadline - surroundings.nanoTime());
+            return state.read(query, deadline - environment.nanoTime());
         }
 
         /** The clock is compared again when the answer is there (RD4): this thread may have slept since. */
         boolean stillTrue() {
             if (ends) {
                 outlived = level == Consistency.LEASE && lease() == null;
-                boolean old = level == Consistency.BOUNDED && until - surroundings.nanoTime() <= 0;
+                boolean old = level == Consistency.BOUNDED && until - environment.nanoTime() <= 0;
                 if (outlived || old) {
                     return false;
                 }
@@ -212,7 +212,7 @@ public final class GroupReads {
             if (!late || (level != Consistency.SESSION && level != Consistency.BOUNDED)) {
                 return failure;
             }
-            Duration age = proofs.known() ? Duration.ofNanos(surroundings.nanoTime() - proofs.levelAt()) : null;
+            Duration age = readLeases.known() ? Duration.ofNanos(environment.nanoTime() - readLeases.levelAt()) : null;
             return new StaleReadException(level + ": " + failure.getMessage(), age, Math.max(0, seen));
         }
     }
@@ -221,8 +221,8 @@ public final class GroupReads {
     private void renew(ReadCall.Need need, AtomicLong renewed, long proof) {
         long last = renewed.get();
         if (last != proof && renewed.compareAndSet(last, proof)) {
-            long deadline = surroundings.nanoTime() + GRACE.toNanos();
-            requests.offer(new ReadCall(group, need, 0, new CallFuture<>(surroundings), deadline));
+            long deadline = environment.nanoTime() + GRACE.toNanos();
+            requests.offer(new ReadCall(group, need, 0, new CallFuture<>(environment), deadline));
         }
     }
 
@@ -250,13 +250,13 @@ public final class GroupReads {
 
     /** Waits until all is applied here that is committed now; also where there is no state to read. */
     void catchUp(Duration timeout) {
-        long deadline = surroundings.nanoTime() + timeout.toNanos();
+        long deadline = environment.nanoTime() + timeout.toNanos();
         await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, true), deadline);
     }
 
     private void await(CallFuture<Boolean> mayRun, long deadline) {
         try {
-            mayRun.get(deadline - surroundings.nanoTime() + GRACE.toNanos(), TimeUnit.NANOSECONDS);
+            mayRun.get(deadline - environment.nanoTime() + GRACE.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw GroupHandle.thrown(e);
         } catch (InterruptedException e) {
@@ -275,9 +275,9 @@ public final class GroupReads {
         if (shut != null) {
             throw shut;
         }
-        ReadCall call = new ReadCall(group, need, index, new CallFuture<>(surroundings), deadline);
+        ReadCall call = new ReadCall(group, need, index, new CallFuture<>(environment), deadline);
         if (requests.offer(call)) {
-            MusterException gone = tenure.gone(null);
+            MusterException gone = lifetime.gone(null);
             if (gone != null) {
                 // the loop may not know the group any more
                 call.mayRun.settleFailure(gone);
@@ -302,7 +302,7 @@ public final class GroupReads {
         CompletableFuture<Boolean> turn;
         try {
             if (reading.mayRead()) {
-                CallFuture<Boolean> now = new CallFuture<>(surroundings);
+                CallFuture<Boolean> now = new CallFuture<>(environment);
                 now.settle(true);
                 turn = now;
             } else {
@@ -341,7 +341,7 @@ public final class GroupReads {
 
     /** Completes when this node has applied an index. */
     CompletableFuture<Long> whenApplied(long index, Duration timeout) {
-        long deadline = surroundings.nanoTime() + timeout.toNanos();
+        long deadline = environment.nanoTime() + timeout.toNanos();
         CallFuture<Boolean> applied;
         try {
             applied = ask(ReadCall.Need.INDEX, index, deadline, false);

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 final class MemberWatch implements Watches.Watch<List<Member>> {
     private final Predicate<? super Member> wanted;
     private final IntPredicate enough;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final CallFuture<List<Member>> future;
     private final AtomicBoolean asking = new AtomicBoolean();
 
@@ -25,11 +25,11 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
      * @param wanted which members count
      * @param enough whether so many are what is waited for
      */
-    MemberWatch(Predicate<? super Member> wanted, IntPredicate enough, NodeEnvironment surroundings) {
+    MemberWatch(Predicate<? super Member> wanted, IntPredicate enough, NodeEnvironment environment) {
         this.wanted = wanted;
         this.enough = enough;
-        this.surroundings = surroundings;
-        this.future = new CallFuture<>(surroundings);
+        this.environment = environment;
+        this.future = new CallFuture<>(environment);
     }
 
     @Override
@@ -43,7 +43,7 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
             return true;
         }
         if (asking.compareAndSet(false, true)) {
-            surroundings.run("muster-condition", () -> {
+            environment.run("muster-condition", () -> {
                 ask(now);
                 asking.set(false);
             });

@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /** One group of a node that has its cluster. */
 public record RunningGroupView(
-        GroupDriver driver, GroupStateMachine state, StatusView view, NodeEnvironment surroundings)
+        GroupDriver driver, GroupStateMachine state, StatusView view, NodeEnvironment environment)
         implements GroupView {
     @Override
     public @Nullable String leader() {
-        return view.leader(driver.snapshot(), surroundings.nanoTime());
+        return view.leader(driver.snapshot(), environment.nanoTime());
     }
 
     @Override
     public long leadingTerm() {
-        return view.leadingTerm(driver.snapshot(), surroundings.nanoTime());
+        return view.leadingTerm(driver.snapshot(), environment.nanoTime());
     }
 
     @Override
     public @Nullable String reason() {
-        return view.reason(driver.snapshot(), state, surroundings.nanoTime());
+        return view.reason(driver.snapshot(), state, environment.nanoTime());
     }
 
     @Override
@@ -33,7 +33,7 @@ public record RunningGroupView(
 
     @Override
     public List<Member> members() {
-        return view.inContact(driver.snapshot(), surroundings.nanoTime());
+        return view.inContact(driver.snapshot(), environment.nanoTime());
     }
 
     @Override

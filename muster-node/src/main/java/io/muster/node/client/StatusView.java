@@ -41,17 +41,21 @@ public final class StatusView {
     private final NodeContext context;
     private final MusterConfig config;
     private final long self;
-    private final FailureDetector liveness;
+    private final FailureDetector failureDetector;
     private final TickClock clock;
     private final NodeHealth node;
     private final NodeThreads threads;
 
     public StatusView(
-            NodeContext context, FailureDetector liveness, TickClock clock, NodeHealth node, NodeThreads threads) {
+            NodeContext context,
+            FailureDetector failureDetector,
+            TickClock clock,
+            NodeHealth node,
+            NodeThreads threads) {
         this.context = context;
         this.config = context.config();
         this.self = context.self();
-        this.liveness = liveness;
+        this.failureDetector = failureDetector;
         this.clock = clock;
         this.node = node;
         this.threads = threads;
@@ -95,7 +99,7 @@ public final class StatusView {
 
     /** Whether a node is a member and in contact. */
     public boolean reached(PublishedStatus seen, long key) {
-        return seen.status().membership().member(key) != null && liveness.alive(key);
+        return seen.status().membership().member(key) != null && failureDetector.alive(key);
     }
 
     /** All members that are in contact, this node included if it is one. */
@@ -136,16 +140,16 @@ public final class StatusView {
         if (node.room() == LogSpace.NONE) {
             return "MUSTER-0201 the disk was full, and the log of this node has not gone on yet";
         }
-        String complaint = context.acquaintances().complaint();
-        if (complaint != null && (context.acquaintances().astray() || !quorum(seen, now))) {
-            return complaint;
+        String rejectionReason = context.peerAdmission().rejectionReason();
+        if (rejectionReason != null && (context.peerAdmission().quarantined() || !quorum(seen, now))) {
+            return rejectionReason;
         }
         Membership group = seen.status().membership();
         if (group.member(self) == null) {
             return "MUSTER-0603 "
                     + (group.members().isEmpty()
                             ? "this node was not taken in yet"
-                                    + context.acquaintances().rebuffs()
+                                    + context.peerAdmission().rejections()
                             : "this node is no member any more; the members are " + MemberInfo.names(group));
         }
         if (standard == MusterConfig.Readiness.MEMBER) {
@@ -177,7 +181,7 @@ public final class StatusView {
      * next one gets the new version would wait for ever.
      */
     private boolean awaitsRelease(PublishedStatus seen) {
-        PeerAttributes said = context.acquaintances().introductions();
+        PeerAttributes said = context.peerAdmission().peerRegistry();
         return seen.status().last() <= 1
                 && seen.status().membership().electorate().blockedBy(said::differs);
     }
@@ -185,7 +189,7 @@ public final class StatusView {
     private String noQuorum(Electorate electorate) {
         VoterSet voters = electorate.voters();
         if (voters.size() > 0
-                && voters.keys().stream().noneMatch(context.acquaintances().introductions()::mayLead)) {
+                && voters.keys().stream().noneMatch(context.peerAdmission().peerRegistry()::mayLead)) {
             return NOBODY_LEADS
                     + " nobody may lead: all voters that were met have muster.leadership.preference=observer";
         }
@@ -194,11 +198,11 @@ public final class StatusView {
                         ? "; a change of members is under way, and of those before it with "
                                 + contact(electorate.outgoing())
                         : "")
-                + context.acquaintances().rebuffs();
+                + context.peerAdmission().rejections();
     }
 
     private String contact(VoterSet voters) {
-        return liveness.reached(voters.keys()) + " of " + voters.size() + " voters, " + voters.majority()
+        return failureDetector.reached(voters.keys()) + " of " + voters.size() + " voters, " + voters.majority()
                 + " are needed";
     }
 
@@ -289,15 +293,15 @@ public final class StatusView {
                     key == self ? Member.State.SELF : state(key, status, peer),
                     match,
                     leads ? Math.max(0, status.last() - match) : -1,
-                    key == self ? 0 : liveness.ageMillis(key, now),
-                    context.acquaintances().introductions().labels(key)));
+                    key == self ? 0 : failureDetector.ageMillis(key, now),
+                    context.peerAdmission().peerRegistry().labels(key)));
         }
         members.sort(Comparator.comparing(Member::id));
         return members;
     }
 
     private Member.State state(long key, Status status, Status.@Nullable PeerStatus peer) {
-        if (!liveness.alive(key)) {
+        if (!failureDetector.alive(key)) {
             return Member.State.UNREACHABLE;
         }
         boolean behind = status.role() == Role.LEADER && peer != null && status.last() - peer.match() > LAG_ENTRIES;

@@ -35,7 +35,7 @@ public final class Watches implements Conditions {
 
     private final String group;
     private final MusterConfig config;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final Queue<Watch<?>> open = new ConcurrentLinkedQueue<>();
     private final Semaphore places = new Semaphore(OPEN_MAX);
     private volatile GroupView sight;
@@ -70,10 +70,10 @@ public final class Watches implements Conditions {
      *
      * @param sight what there is to see before {@link #lookAt}
      */
-    public Watches(String group, MusterConfig config, NodeEnvironment surroundings, GroupView sight) {
+    public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView sight) {
         this.group = group;
         this.config = config;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.sight = sight;
     }
 
@@ -110,7 +110,7 @@ public final class Watches implements Conditions {
     private <T> CompletableFuture<T> when(Function<GroupView, @Nullable T> condition) {
         T met = condition.apply(sight);
         return met == null
-                ? await(new Plain<>(condition, new CallFuture<>(surroundings)))
+                ? await(new Plain<>(condition, new CallFuture<>(environment)))
                 : CompletableFuture.completedFuture(met);
     }
 
@@ -238,7 +238,7 @@ public final class Watches implements Conditions {
     }
 
     private CompletableFuture<List<Member>> members(Predicate<? super Member> wanted, IntPredicate met) {
-        MemberWatch watch = new MemberWatch(wanted, met, surroundings);
+        MemberWatch watch = new MemberWatch(wanted, met, environment);
         watch.ask(sight);
         return watch.future().isDone() ? watch.future() : await(watch);
     }

@@ -22,7 +22,7 @@ public final class EventHub {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final List<Consumer<ClusterEvent>> listeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<ClusterEvent> queue = new ArrayDeque<>();
@@ -31,9 +31,9 @@ public final class EventHub {
     private long secondBegan;
     private int lines;
 
-    public EventHub(NodeEnvironment surroundings) {
-        this.surroundings = surroundings;
-        this.secondBegan = surroundings.nanoTime();
+    public EventHub(NodeEnvironment environment) {
+        this.environment = environment;
+        this.secondBegan = environment.nanoTime();
     }
 
     /** Also what was told before the first listener came, as far as it was kept, is delivered: to that one. */
@@ -63,7 +63,7 @@ public final class EventHub {
         int line;
         lock.lock();
         try {
-            long now = surroundings.nanoTime();
+            long now = environment.nanoTime();
             if (now - secondBegan >= SECOND_NANOS) {
                 secondBegan = now;
                 unlogged = Math.max(0, lines - LINES_MAX);
@@ -91,7 +91,7 @@ public final class EventHub {
             lock.unlock();
         }
         if (start) {
-            surroundings.run("muster-events", this::deliver);
+            environment.run("muster-events", this::deliver);
         }
     }
 

@@ -9,13 +9,13 @@ import java.util.List;
  * @param loop owns sockets and replicas
  * @param log owns the log
  * @param appliers own the state machines
- * @param housekeeper prepares segments
- * @param courier writes, sends and fetches snapshots
+ * @param maintenance prepares segments
+ * @param snapshotWorker writes, sends and fetches snapshots
  */
-public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker housekeeper, Worker courier) {
+public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker maintenance, Worker snapshotWorker) {
     public void start() {
-        housekeeper.start();
-        courier.start();
+        maintenance.start();
+        snapshotWorker.start();
         log.start();
         appliers.forEach(Worker::start);
         loop.start();
@@ -26,7 +26,7 @@ public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker
         loop.stop();
         appliers.forEach(Worker::stop);
         log.stop();
-        housekeeper.stop();
-        courier.stop();
+        maintenance.stop();
+        snapshotWorker.stop();
     }
 }

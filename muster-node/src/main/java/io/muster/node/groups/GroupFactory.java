@@ -39,7 +39,7 @@ import java.util.random.RandomGenerator;
  * @param clock ticks
  * @param admission the door for calls
  * @param events where events go
- * @param surroundings clocks and threads
+ * @param environment clocks and threads
  * @param random for ids and seeds
  * @param health where the node is in its life
  * @param node the node as its groups see it
@@ -51,7 +51,7 @@ public record GroupFactory(
         TickClock clock,
         CallLimiter admission,
         EventHub events,
-        NodeEnvironment surroundings,
+        NodeEnvironment environment,
         RandomGenerator random,
         NodeHealth health,
         NodePorts node,
@@ -71,16 +71,16 @@ public record GroupFactory(
      * @param id id in records and frames
      * @param handler state of the application
      * @param restored what storage holds of it
-     * @param tenure how long it lasts
+     * @param lifetime how long it lasts
      * @param waiting who waits for something
      */
     public LocalGroup make(
-            String name, int id, CommandHandler handler, Restored restored, GroupLifetime tenure, Watches waiting) {
+            String name, int id, CommandHandler handler, Restored restored, GroupLifetime lifetime, Watches waiting) {
         // a witness, too, must know which groups there are
         boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state = stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler);
-        GroupContext wiring = new GroupContext(
+        GroupContext groupContext = new GroupContext(
                 id,
                 name,
                 replicaConfig(id),
@@ -89,29 +89,29 @@ public record GroupFactory(
                 new NodeSessions(random),
                 events,
                 node,
-                surroundings,
+                environment,
                 random.nextLong() >>> 2,
-                tenure);
-        GroupDriver driver = new GroupDriver(wiring, loop);
+                lifetime);
+        GroupDriver driver = new GroupDriver(groupContext, loop);
         SnapshotMark snapshot = restored.snapshot();
         if (snapshot != null) {
             // before anything that the replica hands over
             loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));
         }
-        GroupReads reads = new GroupReads(wiring, driver.proofs(), admission, loop.requests(), () -> {
-            GroupException gone = tenure.gone(null);
+        GroupReads reads = new GroupReads(groupContext, driver.readLeases(), admission, loop.requests(), () -> {
+            GroupException gone = lifetime.gone(null);
             return gone != null
                     ? gone
                     : health.localReadRefusal(driver.snapshot().recovered());
         });
-        GroupHandle handle = new GroupHandle(wiring, handler, admission, loop.requests(), reads, () -> {
-            GroupException gone = tenure.gone(null);
+        GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, () -> {
+            GroupException gone = lifetime.gone(null);
             if (gone != null) {
                 throw gone;
             }
-            return view.status(name, driver.snapshot(), state, surroundings.nanoTime());
+            return view.status(name, driver.snapshot(), state, environment.nanoTime());
         });
-        waiting.lookAt(new RunningGroupView(driver, state, view, surroundings));
+        waiting.lookAt(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
     }
 
@@ -133,7 +133,7 @@ public record GroupFactory(
                 group,
                 Membership.NONE,
                 clock.timing(config().timing(), config().leadership().patience()),
-                surroundings.limits(limits),
+                environment.limits(limits),
                 random.nextLong(),
                 config().membership().witness());
     }

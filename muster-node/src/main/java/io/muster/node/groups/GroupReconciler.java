@@ -57,11 +57,11 @@ public final class GroupReconciler {
     private static final int BATCH = 64;
 
     /** One group of the catalogue on this node. */
-    private static final class Tenant {
+    private static final class CreatedGroup {
         private final String name;
         private final int id;
         private final String kind;
-        private final GroupLifetime tenure;
+        private final GroupLifetime lifetime;
         /** Null while it is being opened, and if it does not run here. */
         private @Nullable LocalGroup unit;
 
@@ -75,11 +75,11 @@ public final class GroupReconciler {
         /** When the others may hear that this node has left it. */
         private long reportAt;
 
-        private Tenant(String name, GroupCatalog.Listed entry) {
+        private CreatedGroup(String name, GroupCatalog.Listed entry) {
             this.name = name;
             this.id = entry.id();
             this.kind = entry.kind();
-            this.tenure = new GroupLifetime(name);
+            this.lifetime = new GroupLifetime(name);
             this.configured = new EntryId(entry.index(), entry.term());
             this.members = Payload.wrap(entry.members());
         }
@@ -91,15 +91,15 @@ public final class GroupReconciler {
     }
 
     /** A group whose data were read, and whose state machine was made; that is null if there is none to be had. */
-    private record Ready(Tenant tenant, @Nullable CommandHandler handler, String problem, Restored restored) {}
+    private record Ready(CreatedGroup created, @Nullable CommandHandler handler, String problem, Restored restored) {}
 
     private final GroupFactory maker;
     private final GroupTable table;
-    private final GroupCatalog catalogue;
+    private final GroupCatalog catalog;
     private final LocalGroup list;
     private final NodeStorage storage;
     private final Map<String, Supplier<CommandHandler>> kinds;
-    private final TreeMap<Integer, Tenant> tenants = new TreeMap<>();
+    private final TreeMap<Integer, CreatedGroup> createdGroups = new TreeMap<>();
     private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
     // what storage holds of groups that were not looked for yet
     private final Set<Integer> stored;
@@ -109,7 +109,7 @@ public final class GroupReconciler {
     private boolean more;
     private long seen = -1;
     private long followAt;
-    private Set<String> astray = Set.of();
+    private Set<String> quarantined = Set.of();
 
     /**
      * Has looked at nothing yet.
@@ -119,13 +119,13 @@ public final class GroupReconciler {
     public GroupReconciler(
             GroupFactory maker,
             GroupTable table,
-            GroupCatalog catalogue,
+            GroupCatalog catalog,
             LocalGroup list,
             NodeStorage storage,
             Map<String, Supplier<CommandHandler>> kinds) {
         this.maker = maker;
         this.table = table;
-        this.catalogue = catalogue;
+        this.catalog = catalog;
         this.list = list;
         this.storage = storage;
         this.kinds = kinds;
@@ -143,18 +143,18 @@ public final class GroupReconciler {
         for (int i = ready.size(); i > 0; i--) {
             begin(Objects.requireNonNull(ready.poll()));
         }
-        long version = catalogue.version();
+        long version = catalog.version();
         if (version != seen || more) {
             seen = version;
             compare(now);
         }
-        List<Tenant> gone = new ArrayList<>();
-        for (Tenant tenant : tenants.values()) {
-            if (tenant.ending && ended(tenant, now)) {
-                gone.add(tenant);
+        List<CreatedGroup> gone = new ArrayList<>();
+        for (CreatedGroup created : createdGroups.values()) {
+            if (created.ending && ended(created, now)) {
+                gone.add(created);
             }
         }
-        gone.forEach(tenant -> tenants.remove(tenant.id));
+        gone.forEach(created -> createdGroups.remove(created.id));
         if (followAt - now <= 0) {
             followAt = now + patience;
             follow();
@@ -182,47 +182,47 @@ public final class GroupReconciler {
     private void compare(long now) {
         more = false;
         Set<Integer> listed = new TreeSet<>();
-        List<Tenant> fresh = new ArrayList<>();
+        List<CreatedGroup> fresh = new ArrayList<>();
         Map<Integer, String> wanted = new TreeMap<>();
-        for (Map.Entry<String, GroupCatalog.Listed> each : catalogue.groups().entrySet()) {
+        for (Map.Entry<String, GroupCatalog.Listed> each : catalog.groups().entrySet()) {
             GroupCatalog.Listed entry = each.getValue();
             listed.add(entry.id());
-            Tenant tenant = tenants.get(entry.id());
-            if (tenant == null && fresh.size() == BATCH) {
+            CreatedGroup created = createdGroups.get(entry.id());
+            if (created == null && fresh.size() == BATCH) {
                 more = true;
                 continue;
             }
-            if (tenant == null) {
-                tenant = new Tenant(each.getKey(), entry);
-                tenants.put(entry.id(), tenant);
-                fresh.add(tenant);
+            if (created == null) {
+                created = new CreatedGroup(each.getKey(), entry);
+                createdGroups.put(entry.id(), created);
+                fresh.add(created);
                 if (!entry.deleted()) {
                     wanted.put(entry.id(), entry.kind());
                 }
             }
-            end(tenant, entry.deleted(), now);
+            end(created, entry.deleted(), now);
         }
-        tenants.values().forEach(tenant -> end(tenant, !listed.contains(tenant.id), now));
+        createdGroups.values().forEach(created -> end(created, !listed.contains(created.id), now));
         stored.removeAll(listed);
         stored.forEach(this::forget);
         stored.clear();
         if (!fresh.isEmpty()) {
-            maker.surroundings().run("muster-groups", () -> open(fresh, wanted));
+            maker.environment().run("muster-groups", () -> open(fresh, wanted));
         }
     }
 
-    private static void end(Tenant tenant, boolean ends, long now) {
-        if (ends && !tenant.ending) {
-            tenant.ending = true;
+    private static void end(CreatedGroup created, boolean ends, long now) {
+        if (ends && !created.ending) {
+            created.ending = true;
             // an earlier life of this node may have bound itself to a leader just before
-            tenant.reportAt = now + TickClock.BINDING.toNanos();
+            created.reportAt = now + TickClock.BINDING.toNanos();
         }
     }
 
     /**
      * Makes state machines, which is the work of somebody else's code, and then lets the log thread see to the rest.
      */
-    private void open(List<Tenant> fresh, Map<Integer, String> wanted) {
+    private void open(List<CreatedGroup> fresh, Map<Integer, String> wanted) {
         Map<Integer, CommandHandler> handlers = new TreeMap<>();
         Map<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, String> each : wanted.entrySet()) {
@@ -243,12 +243,12 @@ public final class GroupReconciler {
             }
         }
         maker.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
-            for (Tenant tenant : fresh) {
+            for (CreatedGroup created : fresh) {
                 ready.add(new Ready(
-                        tenant,
-                        handlers.get(tenant.id),
-                        problems.getOrDefault(tenant.id, ""),
-                        storage.restored(tenant.id)));
+                        created,
+                        handlers.get(created.id),
+                        problems.getOrDefault(created.id, ""),
+                        storage.restored(created.id)));
             }
         }));
     }
@@ -257,40 +257,40 @@ public final class GroupReconciler {
      * The first entry of those groups that are new here, the same bytes on every member that they begin with. Whoever
      * was none then, or has lost its data since, waits for the leader to bring them.
      */
-    private List<Write> first(List<Tenant> fresh, Map<Integer, CommandHandler> runs) {
+    private List<Write> first(List<CreatedGroup> fresh, Map<Integer, CommandHandler> runs) {
         List<Write> unit = new ArrayList<>();
-        for (Tenant tenant : fresh) {
-            Restored found = storage.restored(tenant.id);
+        for (CreatedGroup created : fresh) {
+            Restored found = storage.restored(created.id);
             boolean unknown = found.terms().lastIndex() == 0 && found.snapshot() == null;
-            if (runs.containsKey(tenant.id) && unknown && founds(tenant)) {
-                Entry entry = new Entry(1, 1, EntryKind.CONFIG, tenant.members);
-                unit.add(new Write.Append(tenant.id, 1, List.of(entry)));
-                unit.add(new Write.SaveHardState(tenant.id, 2, new HardState(1, 0, 1)));
+            if (runs.containsKey(created.id) && unknown && founds(created)) {
+                Entry entry = new Entry(1, 1, EntryKind.CONFIG, created.members);
+                unit.add(new Write.Append(created.id, 1, List.of(entry)));
+                unit.add(new Write.SaveHardState(created.id, 2, new HardState(1, 0, 1)));
             }
         }
         return unit;
     }
 
-    private boolean founds(Tenant tenant) {
+    private boolean founds(CreatedGroup created) {
         Membership.Member self =
-                Membership.decode(tenant.members).member(maker.node().self());
+                Membership.decode(created.members).member(maker.node().self());
         return self != null
                 && maker.node()
-                        .acquaintances()
-                        .founds(tenant.id, MemberInfo.of(self).data());
+                        .peerAdmission()
+                        .founds(created.id, MemberInfo.of(self).data());
     }
 
     private void begin(Ready group) {
-        Tenant tenant = group.tenant;
-        boolean taken = table.lasting().containsKey(tenant.name);
-        if (!tenant.ending && !taken && table.all().containsKey(tenant.name)) {
+        CreatedGroup created = group.created;
+        boolean taken = table.staticGroups().containsKey(created.name);
+        if (!created.ending && !taken && table.all().containsKey(created.name)) {
             // the one that had the name before is about to go
             ready.add(group);
             return;
         }
-        tenant.opened = true;
-        look(tenant, group.restored);
-        if (tenant.ending) {
+        created.opened = true;
+        look(created, group.restored);
+        if (created.ending) {
             return;
         }
         String problem = taken ? "the application brings along another group of that name" : group.problem;
@@ -298,16 +298,16 @@ public final class GroupReconciler {
         if (handler == null || taken) {
             LOG.log(
                     Level.ERROR,
-                    () -> "MUSTER-0607 group '" + tenant.name + "' does not run here: " + problem
+                    () -> "MUSTER-0607 group '" + created.name + "' does not run here: " + problem
                             + ". Until it does, or is deleted, it keeps the log of this node from shrinking");
-            table.absent(tenant.name, tenant.id, problem);
+            table.absent(created.name, created.id, problem);
             return;
         }
-        Watches watches = new Watches(tenant.name, maker.config(), maker.surroundings(), () -> "it begins");
-        LocalGroup unit = maker.make(tenant.name, tenant.id, handler, group.restored, tenant.tenure, watches);
-        tenant.unit = unit;
+        Watches watches = new Watches(created.name, maker.config(), maker.environment(), () -> "it begins");
+        LocalGroup unit = maker.make(created.name, created.id, handler, group.restored, created.lifetime, watches);
+        created.unit = unit;
         maker.loop().add(unit.driver());
-        table.add(tenant.name, unit);
+        table.add(created.name, unit);
         if (maker.health().failure() != null) {
             // the thread that has failed in this very turn has told only the groups that it found
             watches.close(maker.health().refusal(null));
@@ -327,78 +327,78 @@ public final class GroupReconciler {
             }
         }
         maker.node().membersChanged();
-        maker.events().publish(new ClusterEvent.GroupBegun(tenant.name, status.term(), self(), tenant.kind));
+        maker.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
     }
 
     private String self() {
         return maker.config().node().id();
     }
 
-    private static void look(Tenant tenant, Restored restored) {
+    private static void look(CreatedGroup created, Restored restored) {
         SnapshotMark snapshot = restored.snapshot();
         if (!restored.configs().isEmpty()) {
             Entry newest = restored.configs().getLast();
-            tenant.saw(newest.id(), newest.payload());
+            created.saw(newest.id(), newest.payload());
         } else if (snapshot != null) {
-            tenant.saw(snapshot.last(), snapshot.members());
+            created.saw(snapshot.last(), snapshot.members());
         }
     }
 
     /** Brings the end of a group one step further; true if nothing is left to be done for it. */
-    private boolean ended(Tenant tenant, long now) {
-        LocalGroup unit = tenant.unit;
-        if (!tenant.opened) {
+    private boolean ended(CreatedGroup created, long now) {
+        LocalGroup unit = created.unit;
+        if (!created.opened) {
             return false;
         }
-        if (unit != null && !tenant.tenure.over()) {
+        if (unit != null && !created.lifetime.over()) {
             // whoever has called until now still finds the group in this turn
-            tenant.tenure.end();
+            created.lifetime.end();
             return false;
         }
         if (unit != null) {
-            stop(tenant, unit);
-            tenant.reportAt = now + TickClock.BINDING.toNanos();
+            stop(created, unit);
+            created.reportAt = now + TickClock.BINDING.toNanos();
         }
-        GroupCatalog.Listed entry = catalogue.groups().get(tenant.name);
-        boolean listed = entry != null && entry.id() == tenant.id;
+        GroupCatalog.Listed entry = catalog.groups().get(created.name);
+        boolean listed = entry != null && entry.id() == created.id;
         if (entry != null && listed && !entry.left().contains(maker.node().self())) {
-            if (tenant.reportAt - now <= 0) {
-                tenant.reportAt = now + patience;
-                report(tenant);
+            if (created.reportAt - now <= 0) {
+                created.reportAt = now + patience;
+                report(created);
             }
             return false;
         }
-        if (!tenant.forgotten) {
+        if (!created.forgotten) {
             // not before the others know which members it had: after a crash these data say so once more
-            tenant.forgotten = true;
-            table.ended(tenant.name, tenant.id);
-            forget(tenant.id);
+            created.forgotten = true;
+            table.ended(created.name, created.id);
+            forget(created.id);
         }
         return !listed;
     }
 
-    private void report(Tenant tenant) {
+    private void report(CreatedGroup created) {
         GroupCatalog.Order order = new GroupCatalog.Left(
-                tenant.name,
-                tenant.id,
+                created.name,
+                created.id,
                 maker.node().self(),
-                tenant.configured.term(),
-                tenant.configured.index(),
-                tenant.members.toArray());
+                created.configured.term(),
+                created.configured.index(),
+                created.members.toArray());
         // nobody waits for the answer: what was not heard is told again
         var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
     }
 
-    private void stop(Tenant tenant, LocalGroup unit) {
+    private void stop(CreatedGroup created, LocalGroup unit) {
         Status last = unit.driver().status();
-        tenant.saw(unit.driver().configuration(), last.membership().encode());
+        created.saw(unit.driver().configuration(), last.membership().encode());
         maker.loop().remove(unit.driver());
-        unit.driver().close(call -> GroupLifetime.deleted(tenant.name, call));
-        table.remove(tenant.name);
-        unit.watches().close(GroupLifetime.deleted(tenant.name, null));
-        tenant.unit = null;
+        unit.driver().close(call -> GroupLifetime.deleted(created.name, call));
+        table.remove(created.name);
+        unit.watches().close(GroupLifetime.deleted(created.name, null));
+        created.unit = null;
         maker.node().membersChanged();
-        maker.events().publish(new ClusterEvent.GroupDeleted(tenant.name, last.term(), self()));
+        maker.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
     }
 
     /** Gives its space back: first in the log, then the snapshots, since a log that begins behind one needs it. */
@@ -417,20 +417,20 @@ public final class GroupReconciler {
             return;
         }
         Set<String> differ = new TreeSet<>();
-        for (Tenant tenant : tenants.values()) {
-            LocalGroup unit = tenant.unit;
+        for (CreatedGroup created : createdGroups.values()) {
+            LocalGroup unit = created.unit;
             Status group = unit == null ? null : unit.driver().snapshot().status();
             if (unit == null || group == null || group.leader() != maker.node().self()) {
                 continue;
             }
-            AdminRequest motion = AdminRequest.towards(group.membership(), model.committed());
-            if (!motion.changes().isEmpty()) {
-                differ.add(tenant.name);
-                if (astray.contains(tenant.name)) {
-                    unit.driver().steward().ask(motion, refusal -> {});
+            AdminRequest adminRequest = AdminRequest.towards(group.membership(), model.committed());
+            if (!adminRequest.changes().isEmpty()) {
+                differ.add(created.name);
+                if (quarantined.contains(created.name)) {
+                    unit.driver().coordinator().ask(adminRequest, refusal -> {});
                 }
             }
         }
-        astray = differ;
+        quarantined = differ;
     }
 }

@@ -17,8 +17,8 @@ public final class GroupTable {
     /** Why the group with this id cannot run here. */
     private record Absence(int id, String why) {}
 
-    private final Map<String, LocalGroup> lasting;
-    private final @Nullable GroupCatalog catalogue;
+    private final Map<String, LocalGroup> staticGroups;
+    private final @Nullable GroupCatalog catalog;
     private final Set<String> kinds;
     private volatile Map<String, LocalGroup> all;
     private volatile Map<String, Absence> absences = Map.of();
@@ -27,15 +27,15 @@ public final class GroupTable {
     /**
      * Only what the application brings along.
      *
-     * @param lasting these groups, in the order of the API
-     * @param catalogue which others there are; null if none can be created
+     * @param staticGroups these groups, in the order of the API
+     * @param catalog which others there are; null if none can be created
      * @param kinds what they can be
      */
-    public GroupTable(Map<String, LocalGroup> lasting, @Nullable GroupCatalog catalogue, Set<String> kinds) {
-        this.lasting = Collections.unmodifiableMap(new LinkedHashMap<>(lasting));
-        this.catalogue = catalogue;
+    public GroupTable(Map<String, LocalGroup> staticGroups, @Nullable GroupCatalog catalog, Set<String> kinds) {
+        this.staticGroups = Collections.unmodifiableMap(new LinkedHashMap<>(staticGroups));
+        this.catalog = catalog;
         this.kinds = kinds;
-        this.all = this.lasting;
+        this.all = this.staticGroups;
     }
 
     /** All that run here, the lasting ones first. */
@@ -44,12 +44,12 @@ public final class GroupTable {
     }
 
     /** Those that run as long as the node. */
-    public Map<String, LocalGroup> lasting() {
-        return lasting;
+    public Map<String, LocalGroup> staticGroups() {
+        return staticGroups;
     }
 
-    public @Nullable GroupCatalog catalogue() {
-        return catalogue;
+    public @Nullable GroupCatalog catalog() {
+        return catalog;
     }
 
     public Set<String> kinds() {
@@ -81,7 +81,7 @@ public final class GroupTable {
         if (unit != null) {
             return unit;
         }
-        if (catalogue == null) {
+        if (catalog == null) {
             throw new IllegalArgumentException("this node has no group '" + name + "', only " + names());
         }
         Absence absence = absences.get(name);
@@ -90,7 +90,7 @@ public final class GroupTable {
         }
         // in this order: only a catalogue that was complete before the look says that there is none
         boolean complete = known;
-        GroupCatalog.Listed listed = catalogue.groups().get(name);
+        GroupCatalog.Listed listed = catalog.groups().get(name);
         if (!complete || (listed != null && !listed.deleted())) {
             throw new NotReadyException(Phase.RECOVERING, "group '" + name + "' has not begun on this node", null);
         }

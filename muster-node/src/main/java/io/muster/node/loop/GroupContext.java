@@ -20,9 +20,9 @@ import io.muster.raft.Restored;
  * @param sessions client sessions of this node
  * @param events where its events go
  * @param node the node around it
- * @param surroundings clocks and threads
+ * @param environment clocks and threads
  * @param seed start of its numbers of reads and calls, other than in any earlier life of this node
- * @param tenure how long it lasts
+ * @param lifetime how long it lasts
  */
 public record GroupContext(
         int id,
@@ -33,6 +33,6 @@ public record GroupContext(
         NodeSessions sessions,
         EventHub events,
         NodePorts node,
-        NodeEnvironment surroundings,
+        NodeEnvironment environment,
         long seed,
-        GroupLifetime tenure) {}
+        GroupLifetime lifetime) {}

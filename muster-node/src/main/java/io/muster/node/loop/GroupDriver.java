@@ -65,7 +65,7 @@ public final class GroupDriver {
         Mailbox<ApplyTask> applier(int group);
 
         /** Snapshots that others want, or have. */
-        Mailbox<SnapshotTask> courier();
+        Mailbox<SnapshotTask> snapshotWorker();
 
         /** Pieces of a snapshot. */
         Mailbox<SnapshotTask.Arrived> pieces();
@@ -89,7 +89,7 @@ public final class GroupDriver {
         void busy(GroupDriver group);
     }
 
-    private final GroupContext wiring;
+    private final GroupContext groupContext;
     private final Outlets outlets;
     private final Replica replica;
     private final Effects effects = new Effects();
@@ -98,10 +98,10 @@ public final class GroupDriver {
     private final WriteRouter calls;
     private final ForwardedWriteReplies answers;
     private final PendingReads reads;
-    private final MembershipCoordinator steward;
-    private final IdentityFence recognition;
+    private final MembershipCoordinator coordinator;
+    private final IdentityFence fence;
     private final MembershipEvents news;
-    private final ReadLeases proofs = new ReadLeases();
+    private final ReadLeases readLeases = new ReadLeases();
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
@@ -121,31 +121,41 @@ public final class GroupDriver {
     /** Where it stands in the {@link GroupScheduler}. */
     int place;
 
-    public GroupDriver(GroupContext wiring, Outlets outlets) {
-        this.wiring = wiring;
+    public GroupDriver(GroupContext groupContext, Outlets outlets) {
+        this.groupContext = groupContext;
         this.outlets = outlets;
         this.timeOf = outlets::timeOf;
-        this.replica = new Replica(wiring.config(), wiring.restored());
-        this.proposals = new ProposalBatcher(wiring.surroundings().clock(), this::step);
-        this.steward = new MembershipCoordinator(
-                wiring.id(), wiring.node(), this::step, this::status, proposals::batched, wiring.seed());
+        this.replica = new Replica(groupContext.config(), groupContext.restored());
+        this.proposals = new ProposalBatcher(groupContext.environment().clock(), this::step);
+        this.coordinator = new MembershipCoordinator(
+                groupContext.id(),
+                groupContext.node(),
+                this::step,
+                this::status,
+                proposals::batched,
+                groupContext.seed());
         SessionOpener keeper = new SessionOpener(
-                wiring.id(),
-                wiring.sessions(),
-                wiring.node().config().sessions().timeout(),
+                groupContext.id(),
+                groupContext.sessions(),
+                groupContext.node().config().sessions().timeout(),
                 this::knownCommit,
-                wiring.surroundings());
-        CommandCompatibility versions =
-                new CommandCompatibility(wiring.node(), wiring.state().handler());
-        this.calls = new WriteRouter(wiring.id(), wiring.node(), proposals, keeper, steward, versions, wiring.seed());
-        this.answers = new ForwardedWriteReplies(wiring.id(), wiring.node(), steward, versions);
-        this.reads = new PendingReads(wiring.node(), wiring.seed(), this::step, this::reading, proofs);
-        this.recognition = new IdentityFence(
-                wiring.id(), wiring.node().self(), wiring.node().acquaintances(), replica::members);
-        String self = wiring.node().config().node().id();
-        this.news = new MembershipEvents(wiring.name(), self, replica.status().membership());
+                groupContext.environment());
+        CommandCompatibility versions = new CommandCompatibility(
+                groupContext.node(), groupContext.state().handler());
+        this.calls = new WriteRouter(
+                groupContext.id(), groupContext.node(), proposals, keeper, coordinator, versions, groupContext.seed());
+        this.answers = new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator, versions);
+        this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
+        this.fence = new IdentityFence(
+                groupContext.id(),
+                groupContext.node().self(),
+                groupContext.node().peerAdmission(),
+                replica::members);
+        String self = groupContext.node().config().node().id();
+        this.news =
+                new MembershipEvents(groupContext.name(), self, replica.status().membership());
         this.snapshot = new PublishedStatus(replica.status(), 0, false, ApplyLag.Seen.NOTHING, 0, -1);
-        this.steps = new ReplicaSteps(wiring, replica, recognition, effects);
+        this.steps = new ReplicaSteps(groupContext, replica, fence, effects);
     }
 
     /** Also an index that is not here yet, if the leader has told of it. */
@@ -155,7 +165,7 @@ public final class GroupDriver {
     }
 
     public int id() {
-        return wiring.id();
+        return groupContext.id();
     }
 
     /** Entry of its newest configuration. */
@@ -163,15 +173,15 @@ public final class GroupDriver {
         return replica.configuration();
     }
 
-    public MembershipCoordinator steward() {
-        return steward;
+    public MembershipCoordinator coordinator() {
+        return coordinator;
     }
 
     /** A motion from another thread: the group may have been deleted since that one looked, and has no log then. */
-    public void ask(AdminRequest motion, MembershipCoordinator.Answer answer) {
-        MusterException gone = wiring.tenure().gone(null);
+    public void ask(AdminRequest adminRequest, MembershipCoordinator.Answer answer) {
+        MusterException gone = groupContext.lifetime().gone(null);
         if (gone == null) {
-            steward.ask(motion, answer);
+            coordinator.ask(adminRequest, answer);
         } else {
             answer.accept(gone);
         }
@@ -182,8 +192,8 @@ public final class GroupDriver {
     }
 
     /** What callers may read by. */
-    public ReadLeases proofs() {
-        return proofs;
+    public ReadLeases readLeases() {
+        return readLeases;
     }
 
     private void begin() {
@@ -201,9 +211,9 @@ public final class GroupDriver {
     }
 
     private void reading(long index) {
-        StepObserver observer = wiring.surroundings().observer();
+        StepObserver observer = groupContext.environment().observer();
         if (observer != null) {
-            observer.reading(wiring.id(), index, wiring.state().applied());
+            observer.reading(groupContext.id(), index, groupContext.state().applied());
         }
     }
 
@@ -215,13 +225,14 @@ public final class GroupDriver {
         changed = true;
         calls.tick(now);
         reads.tick(now);
-        steward.tick(snapshot.status(), now);
+        coordinator.tick(snapshot.status(), now);
     }
 
     void received(Message message) {
         // whoever stops has just handed over, and would refuse all writes
-        boolean late = message instanceof Message.TimeoutNow && wiring.node().stopping();
-        if (!late && recognition.hears(message)) {
+        boolean late =
+                message instanceof Message.TimeoutNow && groupContext.node().stopping();
+        if (!late && fence.hears(message)) {
             step(new Input.Received(lag.doubted(message, outlets.tick())));
         }
     }
@@ -234,8 +245,8 @@ public final class GroupDriver {
     /** This node has had no turn since a tick. What it reads first has lain in its sockets for as long. */
     void stoodStill(long since) {
         step(new Input.StoodStill(since));
-        if (!status().membership().electorate().isOnly(wiring.node().self())) {
-            lag.away(outlets.tick() + wiring.config().timing().heartbeatTicks());
+        if (!status().membership().electorate().isOnly(groupContext.node().self())) {
+            lag.away(outlets.tick() + groupContext.config().timing().heartbeatTicks());
             snapshot = snapshot.heardUntil(since);
         }
     }
@@ -243,24 +254,24 @@ public final class GroupDriver {
     void callsConnected(long peer) {
         begin();
         calls.callsConnected(peer, now);
-        outlets.courier().offer(new SnapshotTask.Connected(peer));
+        outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
     }
 
     void callsDisconnected(long peer) {
         begin();
         calls.callsDisconnected(peer, now);
-        steward.disconnected(peer);
+        coordinator.disconnected(peer);
     }
 
     void handle(Request request) {
-        if (wiring.tenure().over()) {
-            wiring.tenure().refuse(request);
+        if (groupContext.lifetime().over()) {
+            groupContext.lifetime().refuse(request);
             return;
         }
         begin();
         switch (request) {
             case WriteCall call -> calls.arrive(call, now);
-            case ReadCall call -> reads.arrive(call, wiring.state().applied(), status().commit());
+            case ReadCall call -> reads.arrive(call, groupContext.state().applied(), status().commit());
             case Request.Run run -> run.task.run();
         }
     }
@@ -293,27 +304,27 @@ public final class GroupDriver {
         begin();
         switch (call) {
             case Call.Reply reply -> {
-                if (!steward.reply(reply)) {
+                if (!coordinator.reply(reply)) {
                     calls.reply(reply, now);
                 }
             }
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
             case Call.SnapshotAsk ask -> {
                 // a leader has other things to do, and is asked by name if nobody else has one
-                if (wiring.state().none() || (ask.seeks() && ledTerm != 0)) {
-                    wiring.node().send(peer, Call.SnapshotPiece.gone(ask));
+                if (groupContext.state().none() || (ask.seeks() && ledTerm != 0)) {
+                    groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
                 } else {
-                    outlets.courier().offer(new SnapshotTask.Asked(peer, ask));
+                    outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
                 }
             }
             case Call.SnapshotPiece piece -> outlets.pieces().offer(new SnapshotTask.Arrived(peer, piece));
-            case Call.SnapshotHeld held -> outlets.courier().offer(new SnapshotTask.Held(peer, held));
+            case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
         }
     }
 
     private void propose(RemoteCall call, Call.Propose propose) {
         if (propose.entryKind() == EntryKind.CONFIG.code()) {
-            steward.received(call, propose.payload());
+            coordinator.received(call, propose.payload());
         } else if (ledTerm == 0) {
             answers.refuse(call, new Refusal.NotLeader(leader));
         } else if (proposals.waiting() >= REMOTE_MAX) {
@@ -349,7 +360,7 @@ public final class GroupDriver {
             reads.turn(now);
             // before anything leaves: whoever hears of a commit finds it in every read by lease, and no vote or
             // transfer leaves a leader that still reads by itself
-            proofs.hold(replica.lease(), wiring.config().timing().leaseTicks(), timeOf);
+            readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();
             for (int i = 0; i < asked.size(); i++) {
                 carryOut(asked.get(i));
@@ -360,7 +371,7 @@ public final class GroupDriver {
             changed = false;
             publish();
         }
-        wiring.state().awaited(reads.awaitsState() || applying > APPLYING_MIN);
+        groupContext.state().awaited(reads.awaitsState() || applying > APPLYING_MIN);
         busy = false;
     }
 
@@ -373,34 +384,39 @@ public final class GroupDriver {
         switch (effect) {
             case Write write -> write(write);
             case Effect.Send send -> {
-                if (recognition.says(send.message())) {
+                if (fence.says(send.message())) {
                     outlets.send(send.message());
                 }
             }
             case Effect.Apply apply ->
-                outlets.applier(wiring.id())
+                outlets.applier(groupContext.id())
                         .offer(new ApplyTask.Entries(
-                                wiring.id(), wiring.state(), apply.entries(), proposals.taken(apply.entries(), lost)));
+                                groupContext.id(),
+                                groupContext.state(),
+                                apply.entries(),
+                                proposals.taken(apply.entries(), lost)));
             case Effect.Fetch fetch ->
                 outlets.log()
                         .offer(new LogTask.Fetch(
-                                wiring.id(), fetch.reader(), fetch.from(), fetch.to(), fetch.maxBytes()));
+                                groupContext.id(), fetch.reader(), fetch.from(), fetch.to(), fetch.maxBytes()));
             case Effect.Accepted accepted -> proposals.accepted(accepted);
             case Effect.RefuseProposal refusal -> refused(refusal);
             case Effect.AnswerRead answer ->
-                reads.answered(answer.read(), answer.index(), wiring.state().applied());
+                reads.answered(
+                        answer.read(), answer.index(), groupContext.state().applied());
             case Effect.RefuseRead refusal -> reads.refused(refusal.read(), refusal.refusal(), now);
-            case Effect.Began begun -> steward.began(begun.request());
-            case Effect.RefuseRequest refusal -> steward.refused(refusal.request(), refusal.refusal());
-            case Effect.Distrust distrust -> wiring.node().distrust(distrust.peer());
+            case Effect.Began begun -> coordinator.began(begun.request());
+            case Effect.RefuseRequest refusal -> coordinator.refused(refusal.request(), refusal.refusal());
+            case Effect.Distrust distrust -> groupContext.node().distrust(distrust.peer());
             case Effect.FetchSnapshot fetch ->
-                outlets.courier()
+                outlets.snapshotWorker()
                         .offer(
-                                wiring.state().none()
-                                        ? new SnapshotTask.Head(wiring.id(), fetch.mark())
-                                        : SnapshotTask.Offered.of(fetch, wiring.id(), wiring.node()));
+                                groupContext.state().none()
+                                        ? new SnapshotTask.Head(groupContext.id(), fetch.mark())
+                                        : SnapshotTask.Offered.of(fetch, groupContext.id(), groupContext.node()));
             case Effect.Restore restore ->
-                outlets.applier(wiring.id()).offer(new ApplyTask.Restore(wiring.id(), wiring.state(), restore.mark()));
+                outlets.applier(groupContext.id())
+                        .offer(new ApplyTask.Restore(groupContext.id(), groupContext.state(), restore.mark()));
             case Effect.Announce announced -> announced(announced);
             case Effect.Halt halt -> outlets.halt(halt.reason());
         }
@@ -419,7 +435,9 @@ public final class GroupDriver {
             proposals.leadershipEnded(lost);
             if (acquired) {
                 event(new ClusterEvent.LeadershipLost(
-                        wiring.name(), ledTerm, wiring.node().config().node().id()));
+                        groupContext.name(),
+                        ledTerm,
+                        groupContext.node().config().node().id()));
             }
             ledTerm = 0;
             acquired = false;
@@ -429,26 +447,26 @@ public final class GroupDriver {
             ledFrom = 0;
         }
         if (now.role() == Role.CANDIDATE && now.term() != term) {
-            wiring.node().metrics().election();
+            groupContext.node().metrics().election();
         }
         boolean other = now.leader() != leader || now.term() != term;
         leader = now.leader();
         term = now.term();
         if (other && leader != 0) {
-            wiring.node().metrics().leaderChanged();
-            String name = wiring.node().nameOf(leader);
-            event(new ClusterEvent.LeaderElected(wiring.name(), term, name == null ? "?" : name));
-            if (steward.hasHandedOver(term)) {
-                event(new ClusterEvent.LeadershipTransferred(wiring.name(), term, name == null ? "?" : name));
+            groupContext.node().metrics().leaderChanged();
+            String name = groupContext.node().nameOf(leader);
+            event(new ClusterEvent.LeaderElected(groupContext.name(), term, name == null ? "?" : name));
+            if (coordinator.hasHandedOver(term)) {
+                event(new ClusterEvent.LeadershipTransferred(groupContext.name(), term, name == null ? "?" : name));
             }
         }
         calls.leaderIs(leader, leads, this.now);
         reads.leaderIs(leader, this.now);
-        steward.leaderIs(leader, leads);
+        coordinator.leaderIs(leader, leads);
     }
 
     private void event(ClusterEvent event) {
-        wiring.events().publish(event);
+        groupContext.events().publish(event);
     }
 
     public Status status() {
@@ -462,24 +480,26 @@ public final class GroupDriver {
                 && !acquired
                 && ledFrom != 0
                 && status.commit() >= ledFrom
-                && !wiring.state().none()) {
+                && !groupContext.state().none()) {
             acquired = true;
             event(new ClusterEvent.LeadershipAcquired(
-                    wiring.name(), ledTerm, wiring.node().config().node().id()));
+                    groupContext.name(),
+                    ledTerm,
+                    groupContext.node().config().node().id()));
         }
-        long applied = wiring.state().applied();
-        boolean current = wiring.state().term() == status.term();
+        long applied = groupContext.state().applied();
+        boolean current = groupContext.state().term() == status.term();
         lag.heard(status.quorumContact(), status.leaderCommit(), current);
         ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
-        boolean recovered = applied >= wiring.restored().hardState().commit();
+        boolean recovered = applied >= groupContext.restored().hardState().commit();
         applying = status.backlog().applying();
         List<ClusterEvent> told = news.since(status);
         if (!told.isEmpty()) {
             told.forEach(this::event);
         }
         if (!status.membership().equals(snapshot.status().membership())) {
-            wiring.node().membersChanged();
-            wiring.node().acquaintances().claims().left(snapshot.status().membership(), status.membership());
+            groupContext.node().membersChanged();
+            groupContext.node().peerAdmission().claims().left(snapshot.status().membership(), status.membership());
         }
         // of a silent group the last proof is yet to come; if it is not silent any more, there was one until now
         long contact = Math.max(Math.min(snapshot.quorumContact(), steps.given()), status.quorumContact());
@@ -493,11 +513,11 @@ public final class GroupDriver {
             if (!has) {
                 lag.away(Math.min(snapshot.quorumContact(), steps.given()));
             }
-            String self = wiring.node().config().node().id();
+            String self = groupContext.node().config().node().id();
             event(
                     has
-                            ? new ClusterEvent.QuorumRegained(wiring.name(), term, self)
-                            : new ClusterEvent.QuorumLost(wiring.name(), term, self));
+                            ? new ClusterEvent.QuorumRegained(groupContext.name(), term, self)
+                            : new ClusterEvent.QuorumLost(groupContext.name(), term, self));
         }
     }
 
@@ -506,7 +526,9 @@ public final class GroupDriver {
         if (acquired) {
             acquired = false;
             event(new ClusterEvent.LeadershipLost(
-                    wiring.name(), ledTerm, wiring.node().config().node().id()));
+                    groupContext.name(),
+                    ledTerm,
+                    groupContext.node().config().node().id()));
         }
         calls.close(why);
         reads.close(why.apply(null));

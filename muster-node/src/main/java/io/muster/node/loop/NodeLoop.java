@@ -97,7 +97,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
     private List<Write> unit = new ArrayList<>();
     private Mailbox<LogTask> log;
     private ApplierPool appliers = ApplierPool.NONE;
-    private Mailbox<SnapshotTask> courier;
+    private Mailbox<SnapshotTask> snapshotWorker;
     private Mailbox<SnapshotTask.Arrived> pieces;
     private long tick;
     private long now;
@@ -109,14 +109,14 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         this.life = life;
         this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, bell);
         this.log = new Mailbox<>(LogTask.class, 1, bell);
-        this.courier = new Mailbox<>(SnapshotTask.class, 1, bell);
+        this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, bell);
         this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 1, bell);
         bell.wakeBy(transport::wakeup);
     }
 
     /** Connects the threads that work for the loop; before it starts. */
     public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker carrier) {
-        courier = carrier.tasks();
+        snapshotWorker = carrier.tasks();
         pieces = carrier.pieces();
         log = logTasks;
         appliers = applying;
@@ -328,8 +328,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
     }
 
     @Override
-    public Mailbox<SnapshotTask> courier() {
-        return courier;
+    public Mailbox<SnapshotTask> snapshotWorker() {
+        return snapshotWorker;
     }
 
     @Override

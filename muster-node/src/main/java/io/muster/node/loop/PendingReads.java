@@ -37,7 +37,7 @@ final class PendingReads {
     private final NodePorts node;
     private final Consumer<Input> replica;
     private final LongConsumer admitted;
-    private final ReadLeases proofs;
+    private final ReadLeases readLeases;
     private final Duration election;
     private final long patience;
     private final Lane quorum;
@@ -51,13 +51,13 @@ final class PendingReads {
      * @param seed start of the ids, other than in any earlier life of this node
      * @param replica takes the questions
      * @param admitted told the index of reads right before they may run
-     * @param proofs where to tell what the answers prove
+     * @param readLeases where to tell what the answers prove
      */
-    PendingReads(NodePorts node, long seed, Consumer<Input> replica, LongConsumer admitted, ReadLeases proofs) {
+    PendingReads(NodePorts node, long seed, Consumer<Input> replica, LongConsumer admitted, ReadLeases readLeases) {
         this.node = node;
         this.replica = replica;
         this.admitted = admitted;
-        this.proofs = proofs;
+        this.readLeases = readLeases;
         this.election = node.config().timing().electionTimeout();
         this.patience = Math.max(
                 PATIENCE_NANOS_MIN, node.config().timing().heartbeatInterval().toNanos());
@@ -202,7 +202,7 @@ final class PendingReads {
 
     private void admit(Confirmed next) {
         if (next.asked != null) {
-            proofs.levelWith(next.asked);
+            readLeases.levelWith(next.asked);
             admitted.accept(next.index);
         }
         for (ReadCall call : next.calls) {

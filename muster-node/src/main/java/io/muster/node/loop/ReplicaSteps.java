@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaSteps {
     private final int group;
     private final Replica replica;
-    private final IdentityFence recognition;
+    private final IdentityFence fence;
     private final Effects effects;
     private final @Nullable StepObserver observer;
     // after the latest step; null if nobody has asked since
@@ -31,14 +31,14 @@ final class ReplicaSteps {
      *
      * @param effects get what the replica asks for
      */
-    ReplicaSteps(GroupContext wiring, Replica replica, IdentityFence recognition, Effects effects) {
-        this.group = wiring.id();
+    ReplicaSteps(GroupContext groupContext, Replica replica, IdentityFence fence, Effects effects) {
+        this.group = groupContext.id();
         this.replica = replica;
-        this.recognition = recognition;
+        this.fence = fence;
         this.effects = effects;
-        this.observer = wiring.surroundings().observer();
+        this.observer = groupContext.environment().observer();
         if (observer != null) {
-            observer.created(wiring.config(), replica.status());
+            observer.created(groupContext.config(), replica.status());
         }
     }
 
@@ -64,7 +64,7 @@ final class ReplicaSteps {
 
     private void give(Input input) {
         // the first step is a tick, which makes log and snapshot agree
-        Input news = begun ? recognition.takeDisowned() : null;
+        Input news = begun ? fence.takeDisowned() : null;
         begun = true;
         if (news != null) {
             step(news);

@@ -49,7 +49,7 @@ final class Autopilot {
      * @param seen a leader as it was lately
      */
     List<Membership.Change> due(Status seen, long now) {
-        PeerAdmission others = node.acquaintances();
+        PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.news() == news;
         boolean patient = !naming || nameAt - now > 0;
         List<Membership.Change> gone = dead.due(seen, now);
@@ -84,17 +84,17 @@ final class Autopilot {
         pending = false;
         for (Membership.Member member : seen.membership().members()) {
             MemberInfo logged = MemberInfo.of(member);
-            String address = node.acquaintances().introductions().address(member.key());
+            String address = node.peerAdmission().peerRegistry().address(member.key());
             boolean moved = !logged.address().isEmpty() && !address.isEmpty() && !address.equals(logged.address());
             boolean rises = member.standing() == Standing.LEARNER && logged.rises();
             boolean ready = rises
                     && holdsLog(seen, member.key())
-                    && !node.acquaintances().introductions().isAstray(member.key());
+                    && !node.peerAdmission().peerRegistry().isQuarantined(member.key());
             pending |= rises;
             if (moved || ready) {
                 MemberInfo next = logged.at(moved ? address : logged.address()).rising(rises && !ready);
                 // whoever gets a vote is named: nobody else's data may give it later
-                MemberInfo named = node.acquaintances().completed(member.key(), next);
+                MemberInfo named = node.peerAdmission().completed(member.key(), next);
                 due.add(new Membership.Change(
                         member.key(), ready ? Standing.VOTER : member.standing(), named.encode()));
             }
@@ -121,14 +121,14 @@ final class Autopilot {
         }
         for (Membership.Member member : group.members()) {
             MemberInfo logged = MemberInfo.of(member);
-            long shown = node.acquaintances().data(member.key());
+            long shown = node.peerAdmission().data(member.key());
             if (member.key() == node.self() || !IdentityFence.isOther(logged.data(), shown)) {
                 continue;
             }
-            boolean asks = node.acquaintances().claims().all().stream()
+            boolean asks = node.peerAdmission().claims().all().stream()
                     .anyMatch(claim -> NodeKey.of(claim.id()) == member.key());
             // a connection of its former life may stand for a while, if its machine went without a word
-            HandshakeInfo last = node.acquaintances().introductions().of(member.key());
+            HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
             boolean former = last != null && last.data() != shown;
             // that life had ended before the log could name the next one, so whoever was heard since is not it
             boolean lives = node.silenceNanos(member.key()) <= now - comparedSince;
@@ -136,7 +136,7 @@ final class Autopilot {
                 // it has lost these data as well, and the next ones were refused until the log names them
                 pending = true;
             } else if (lives) {
-                boolean witness = node.acquaintances().introductions().witness(member.key(), logged);
+                boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
                 again(member, logged.withData(shown).witness(witness), due);
             } else {
                 // no vote for data that may be gone
@@ -160,7 +160,7 @@ final class Autopilot {
      * the new data, and rise again from there.
      */
     private void claims(Membership group, List<Membership.Change> due) {
-        for (JoinRequests.Claim claim : node.acquaintances().claims().all()) {
+        for (JoinRequests.Claim claim : node.peerAdmission().claims().all()) {
             long key = NodeKey.of(claim.id());
             Membership.Member member = group.member(key);
             if (member == null && claim.joins()) {
@@ -202,7 +202,7 @@ final class Autopilot {
         List<Membership.Change> all = new ArrayList<>(changes);
         for (Membership.Member member : group.members()) {
             MemberInfo logged = MemberInfo.of(member);
-            MemberInfo complete = node.acquaintances().completed(member.key(), logged);
+            MemberInfo complete = node.peerAdmission().completed(member.key(), logged);
             if (!complete.equals(logged) && changes.stream().noneMatch(change -> change.key() == member.key())) {
                 all.add(new Membership.Change(member.key(), member.standing(), complete.encode()));
             }

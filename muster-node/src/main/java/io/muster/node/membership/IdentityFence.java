@@ -84,7 +84,7 @@ public final class IdentityFence {
      * later: then it waits for the groups of the application, and may have a vote before it has heard of them.
      */
     private boolean began() {
-        return !newest.get().members().isEmpty() || !others.keeps() || (group >= 0 && !others.wasAstray());
+        return !newest.get().members().isEmpty() || !others.keeps() || (group >= 0 && !others.wasQuarantined());
     }
 
     /** What the replica has to be told of its own place, null if nothing has changed. */

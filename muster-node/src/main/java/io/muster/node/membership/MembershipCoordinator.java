@@ -49,8 +49,8 @@ public final class MembershipCoordinator {
     private final Supplier<Status> status;
     private final Duration election;
     private final Autopilot autopilot;
-    private final LeaderPriority precedence;
-    private final LogStallDetector standstill = new LogStallDetector();
+    private final LeaderPriority leaderPriority;
+    private final LogStallDetector stallDetector = new LogStallDetector();
     private final LongSupplier uncommitted;
     private long leader;
     private boolean leads;
@@ -90,10 +90,10 @@ public final class MembershipCoordinator {
         this.tokens = -1 - seed;
         this.election = node.config().timing().electionTimeout();
         this.autopilot = new Autopilot(node);
-        this.precedence = new LeaderPriority(
+        this.leaderPriority = new LeaderPriority(
                 node.config(),
                 peer -> node.connected(peer)
-                        ? node.acquaintances().introductions().eagerness(peer)
+                        ? node.peerAdmission().peerRegistry().eagerness(peer)
                         : 0);
     }
 
@@ -168,13 +168,13 @@ public final class MembershipCoordinator {
     }
 
     /** Somebody on this node has a motion. */
-    public void ask(AdminRequest motion, Answer answer) {
+    public void ask(AdminRequest adminRequest, Answer answer) {
         if (leads) {
-            put(motion, answer);
+            put(adminRequest, answer);
         } else if (leader == 0 || sent.size() >= REMOTE_MAX) {
             answer.accept(noLeader("no leader is known"));
         } else {
-            Payload bytes = motion.encode();
+            Payload bytes = adminRequest.encode();
             long token = --tokens;
             if (node.send(leader, new Call.Propose(group, token, 0, EntryKind.CONFIG.code(), bytes))) {
                 sent.put(token, answer);
@@ -186,7 +186,7 @@ public final class MembershipCoordinator {
 
     /** Another node has sent a motion. */
     public void received(RemoteCall call, Payload bytes) {
-        AdminRequest motion = AdminRequest.decode(bytes.toArray());
+        AdminRequest adminRequest = AdminRequest.decode(bytes.toArray());
         Answer answer = refusal -> node.send(
                 call.peer(),
                 new Call.Reply(
@@ -197,10 +197,10 @@ public final class MembershipCoordinator {
                         refusal == null
                                 ? Payload.EMPTY
                                 : Payload.wrap(RefusalMapper.text(refusal).getBytes(StandardCharsets.UTF_8))));
-        if (motion == null) {
+        if (adminRequest == null) {
             answer.accept(impossible("the leader does not understand the question; upgrade it"));
         } else if (leads) {
-            put(motion, answer);
+            put(adminRequest, answer);
         } else {
             answer.accept(noLeader("this node does not lead any more"));
         }
@@ -216,10 +216,10 @@ public final class MembershipCoordinator {
         return reply.token() < 0;
     }
 
-    private void put(AdminRequest motion, Answer answer) {
+    private void put(AdminRequest adminRequest, Answer answer) {
         long request = ++requests;
-        if (motion.changes().isEmpty()) {
-            long next = motion.leader() == 0 ? heir() : motion.leader();
+        if (adminRequest.changes().isEmpty()) {
+            long next = adminRequest.leader() == 0 ? transferTarget() : adminRequest.leader();
             String why = whyNotLeader(next);
             if (next == node.self()) {
                 answer.accept(null);
@@ -236,17 +236,17 @@ public final class MembershipCoordinator {
         }
         List<Membership.Change> open;
         try {
-            open = motion.against(
+            open = adminRequest.against(
                     status.get().membership(),
-                    node.acquaintances()::completed,
-                    node.acquaintances().introductions()::mayLead);
+                    node.peerAdmission()::completed,
+                    node.peerAdmission().peerRegistry()::mayLead);
         } catch (IllegalArgumentException e) {
             answer.accept(impossible(String.valueOf(e.getMessage())));
             return;
         }
         Membership.Change silent = open.stream()
                 .filter(change -> change.standing() == Standing.VOTER
-                        && node.acquaintances().introductions().isAstray(change.key()))
+                        && node.peerAdmission().peerRegistry().isQuarantined(change.key()))
                 .findFirst()
                 .orElse(null);
         if (open.isEmpty()) {
@@ -272,7 +272,7 @@ public final class MembershipCoordinator {
         if (name == null || !status.get().membership().electorate().contains(key)) {
             return (name == null ? "the node that was named" : "'" + name + "'") + " does not vote in this group";
         }
-        return node.acquaintances().introductions().mayLead(key)
+        return node.peerAdmission().peerRegistry().mayLead(key)
                 ? null
                 : "'" + name + "' never leads: that is its muster.leadership.preference";
     }
@@ -281,16 +281,16 @@ public final class MembershipCoordinator {
      * The voter that is best prepared and may lead, the one that wants to most if there are several; 0 if none is in
      * contact.
      */
-    private long heir() {
+    private long transferTarget() {
         Status seen = status.get();
         VoterSet voters = seen.membership().electorate().voters();
         // one that is about to lose its vote may be the only one who holds the log
-        return heirs(seen)
+        return transferCandidates(seen)
                 .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
                         .thenComparing(peer -> node.speaks(peer.peer()))
                         .thenComparing(peer -> voters.contains(peer.peer()))
                         .thenComparingInt(
-                                peer -> node.acquaintances().introductions().eagerness(peer.peer()))
+                                peer -> node.peerAdmission().peerRegistry().eagerness(peer.peer()))
                         .thenComparingLong(Status.PeerStatus::match))
                 .map(Status.PeerStatus::peer)
                 .orElse(0L);
@@ -298,18 +298,18 @@ public final class MembershipCoordinator {
 
     /** The voter whose turn it is after another one; that one if there is no third, 0 if nobody else may lead. */
     private long next(Status seen, long last) {
-        return heirs(seen)
+        return transferCandidates(seen)
                 .map(Status.PeerStatus::peer)
                 .filter(seen.membership().electorate().voters()::contains)
                 .min(Comparator.comparing((Long peer) -> peer <= last).thenComparing(Comparator.naturalOrder()))
                 .orElse(0L);
     }
 
-    private Stream<Status.PeerStatus> heirs(Status seen) {
+    private Stream<Status.PeerStatus> transferCandidates(Status seen) {
         return seen.peers().stream()
                 .filter(peer -> seen.membership().electorate().contains(peer.peer()))
                 .filter(peer -> node.connected(peer.peer())
-                        && node.acquaintances().introductions().mayLead(peer.peer()));
+                        && node.peerAdmission().peerRegistry().mayLead(peer.peer()));
     }
 
     private static MembershipException impossible(String why) {
@@ -345,7 +345,7 @@ public final class MembershipCoordinator {
      */
     public void tick(Status seen, long now) {
         // in time to hand over: after a whole election timeout a leader that cannot write steps down without an heir
-        boolean hangs = standstill.lasts(seen, now) > election.toNanos() / 2;
+        boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2;
         if (seen.role() == Role.LEADER && (hangs || node.config().membership().witness())) {
             stepAside(seen);
         } else if (seen.role() == Role.LEADER) {
@@ -353,7 +353,7 @@ public final class MembershipCoordinator {
             if (!due.isEmpty()) {
                 replica.accept(new Input.MembershipAsked(++requests, due));
             }
-            long preferred = precedence.due(seen, now);
+            long preferred = leaderPriority.due(seen, now);
             if (preferred != 0) {
                 put(AdminRequest.leader(preferred), refusal -> {});
             }

@@ -27,7 +27,7 @@ public final class AddressBook {
     private static final int TOLD_MAX = 256;
 
     private final long self;
-    private final KnownMembers roster;
+    private final KnownMembers knownMembers;
     private final Map<Long, PeerAddress> named = new ConcurrentHashMap<>();
     // configured without an id
     private final List<PeerAddress> bare = new ArrayList<>();
@@ -52,9 +52,9 @@ public final class AddressBook {
      *
      * @param joins whether the configured nodes have to be asked first, since this one is no member
      */
-    public AddressBook(KnownMembers roster, MusterConfig config, boolean joins) {
+    public AddressBook(KnownMembers knownMembers, MusterConfig config, boolean joins) {
         this.self = NodeKey.of(config.node().id());
-        this.roster = roster;
+        this.knownMembers = knownMembers;
         for (MusterConfig.Peer peer : config.peers().list()) {
             if (peer.id() == null || joins) {
                 bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
@@ -66,8 +66,8 @@ public final class AddressBook {
     }
 
     /** Whose addresses these are. */
-    KnownMembers roster() {
-        return roster;
+    KnownMembers knownMembers() {
+        return knownMembers;
     }
 
     /**
@@ -76,7 +76,7 @@ public final class AddressBook {
      * @param grace until when those who are none any more are still served, so that they hear of it
      */
     public void follow(long grace) {
-        Set<Long> members = roster.members().keySet();
+        Set<Long> members = knownMembers.members().keySet();
         newcomers.forEach((key, address) -> {
             if (members.contains(key)) {
                 named.putIfAbsent(key, address);
@@ -100,7 +100,7 @@ public final class AddressBook {
         List<PeerAddress> candidates = new ArrayList<>(bare);
         candidates.addAll(told);
         candidates.addAll(found);
-        roster.members().forEach((key, profile) -> {
+        knownMembers.members().forEach((key, profile) -> {
             PeerAddress logged = logged(profile);
             PeerAddress used = named.get(key);
             if (logged != null && used != null && !used.equals(logged) && !alive.test(key)) {
@@ -145,7 +145,7 @@ public final class AddressBook {
     }
 
     private boolean lacksAddresses() {
-        Set<Long> members = roster.members().keySet();
+        Set<Long> members = knownMembers.members().keySet();
         return members.isEmpty() || members.stream().anyMatch(key -> address(key) == null);
     }
 
@@ -155,7 +155,7 @@ public final class AddressBook {
     }
 
     private void ask(LongPredicate which) {
-        for (long key : roster.members().keySet()) {
+        for (long key : knownMembers.members().keySet()) {
             PeerAddress address = address(key);
             if (address != null && which.test(key)) {
                 changed |= asked.add(PeerAddress.unnamed(address.host(), address.port()));
@@ -169,7 +169,7 @@ public final class AddressBook {
             return;
         }
         changed = true;
-        Map<Long, MemberInfo> members = roster.members();
+        Map<Long, MemberInfo> members = knownMembers.members();
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
         if (members.isEmpty() ? who.passport().knowsYou() : members.containsKey(who.key())) {
             if (told.contains(at)) {
@@ -217,7 +217,7 @@ public final class AddressBook {
         changed = false;
         Map<Long, PeerAddress> next = new TreeMap<>(served);
         next.keySet().retainAll(leaving.keySet());
-        Set<Long> members = roster.members().keySet();
+        Set<Long> members = knownMembers.members().keySet();
         for (long key : members.isEmpty() ? named.keySet() : members) {
             PeerAddress address = address(key);
             if (address != null) {
@@ -236,7 +236,7 @@ public final class AddressBook {
 
     private @Nullable PeerAddress address(long key) {
         PeerAddress known = named.get(key);
-        MemberInfo profile = roster.members().get(key);
+        MemberInfo profile = knownMembers.members().get(key);
         return known != null || profile == null ? known : logged(profile);
     }
 

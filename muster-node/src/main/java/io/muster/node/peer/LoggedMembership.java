@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Who the members are by the logs of this node, and by which data they are known there.
  *
  * @param groups state of all groups
- * @param lasting state of those that every member has at any time
+ * @param staticGroups state of those that every member has at any time
  */
 @ConfinedTo("loop")
-record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> lasting) {
+record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> staticGroups) {
     static final LoggedMembership NONE = new LoggedMembership(List::of, List::of);
 
     Membership.@Nullable Member member(long key) {
@@ -32,7 +32,7 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> la
 
     /** Whether each group that every member has knows any members at all. */
     boolean known() {
-        List<Status> all = lasting.get();
+        List<Status> all = staticGroups.get();
         return !all.isEmpty()
                 && all.stream().noneMatch(each -> each.membership().members().isEmpty());
     }
@@ -55,7 +55,7 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> la
             return any() && member(peer) == null;
         }
         // where it may vote before it is named, as Diary.isMeant has it
-        List<Status> founded = own.arrives() ? List.of() : own.joins() ? lasting.get() : groups.get();
+        List<Status> founded = own.arrives() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
         return Stream.concat(named.stream(), founded.stream().filter(each -> knowsBy(each, self, 0)))
                 .allMatch(each -> each.membership().member(peer) == null);
     }
@@ -67,12 +67,12 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> la
 
     /** Whether a group that every member has does not know this one. */
     boolean lacks(long key) {
-        return lasting.get().stream().anyMatch(each -> each.membership().member(key) == null);
+        return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
 
     /** Whether a node has the only vote in all groups. */
     boolean isAlone(long self) {
-        return lasting.get().stream()
+        return staticGroups.get().stream()
                 .allMatch(each -> each.membership().electorate().isOnly(self));
     }
 
@@ -148,7 +148,7 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> la
      * other one has as well.
      */
     long configured(long key) {
-        return lasting.get().stream()
+        return staticGroups.get().stream()
                 .filter(each -> each.membership().member(key) != null)
                 .mapToLong(each -> Math.max(
                         Math.min(each.membershipIndex(), each.commit()),

@@ -21,31 +21,31 @@ public final class NodeContext implements NodePorts {
 
     private final MusterConfig config;
     private final long self;
-    private final KnownMembers roster;
+    private final KnownMembers knownMembers;
     private final UUID cluster;
     private final AddressBook addresses;
     private final Transport transport;
     private final NodeHealth health;
     private final NodeMetrics metrics;
-    private final PeerAdmission acquaintances;
+    private final PeerAdmission peerAdmission;
 
     public NodeContext(
             MusterConfig config,
             ClusterId cluster,
             AddressBook addresses,
             Transport transport,
-            PeerAdmission acquaintances,
+            PeerAdmission peerAdmission,
             NodeHealth health,
             NodeMetrics metrics) {
         this.config = config;
         this.self = NodeKey.of(config.node().id());
         this.cluster = new UUID(cluster.high(), cluster.low());
-        this.roster = addresses.roster();
+        this.knownMembers = addresses.knownMembers();
         this.addresses = addresses;
         this.transport = transport;
         this.health = health;
         this.metrics = metrics;
-        this.acquaintances = acquaintances;
+        this.peerAdmission = peerAdmission;
     }
 
     @Override
@@ -80,7 +80,7 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public @Nullable String nameOf(long key) {
-        return key == self ? config.node().id() : roster.nameOf(key);
+        return key == self ? config.node().id() : knownMembers.nameOf(key);
     }
 
     @Override
@@ -90,17 +90,17 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public void membersChanged() {
-        roster.outdated();
+        knownMembers.outdated();
     }
 
     @Override
-    public PeerAdmission acquaintances() {
-        return acquaintances;
+    public PeerAdmission peerAdmission() {
+        return peerAdmission;
     }
 
     @Override
     public void distrust(long key) {
-        acquaintances.distrust(key);
+        peerAdmission.distrust(key);
         addresses.renew(List.of(key));
     }
 

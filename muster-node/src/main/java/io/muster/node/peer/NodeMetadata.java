@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param data random number of the data directory
  * @param starts how often it was started, 0 if it keeps nothing
- * @param astray whether members have refused this node because its data are not what they were: it must not vote before
+ * @param quarantined whether members have refused this node because its data are not what they were: it must not vote before
  *     it was taken in again
  * @param joins whether it came to a cluster that existed already, and so founds none
  * @param met the others by their keys
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeMetadata(
         long data,
         long starts,
-        boolean astray,
+        boolean quarantined,
         boolean joins,
         Map<Long, Met> met,
         boolean witness,
@@ -85,8 +85,8 @@ public record NodeMetadata(
     }
 
     /** Of a directory with a state, or without anything. */
-    public NodeMetadata(long data, long starts, boolean astray, boolean joins, Map<Long, Met> met) {
-        this(data, starts, astray, joins, met, false, false, 0, List.of());
+    public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
+        this(data, starts, quarantined, joins, met, false, false, 0, List.of());
     }
 
     public static NodeMetadata fresh(long data, boolean joins) {
@@ -97,7 +97,7 @@ public record NodeMetadata(
     public NodeMetadata started(long life) {
         List<Long> next =
                 Stream.concat(Stream.of(life), lives.stream()).limit(LIVES_MAX).toList();
-        return new NodeMetadata(data, starts + 1, astray, joins, met, witness, resident, namedAt, next);
+        return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
     }
 
     /** Other data from now on, of the present process; nobody has met them. */
@@ -105,7 +105,7 @@ public record NodeMetadata(
         return new NodeMetadata(
                 newData,
                 1,
-                astray,
+                quarantined,
                 joins,
                 met,
                 witness,
@@ -121,7 +121,7 @@ public record NodeMetadata(
 
     /** These data have gone back in time: they get another number, under which the others have yet to take them in. */
     public NodeMetadata renewed(long newData) {
-        return with(newData).strayed();
+        return with(newData).inQuarantine();
     }
 
     /**
@@ -143,7 +143,7 @@ public record NodeMetadata(
 
     /** All groups of the application know these data. */
     public NodeMetadata settled() {
-        return new NodeMetadata(data, starts, astray, joins, met, witness, true, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, lives);
     }
 
     /**
@@ -155,37 +155,37 @@ public record NodeMetadata(
      */
     boolean isDisproved(HandshakeInfo shown, boolean young) {
         // other data could also be those of a cluster with the same names, which has a wrong address
-        return astray || shown.yourData() == data || (young && starts == 1);
+        return quarantined || shown.yourData() == data || (young && starts == 1);
     }
 
     /** The data are lost: it does not vote, and founds nothing, until the others have given it what they have. */
-    public NodeMetadata bereft() {
+    public NodeMetadata afterDataLoss() {
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, lives);
     }
 
     /** Whoever has not the data that the others know does not belong to those who have founded the cluster either. */
-    NodeMetadata strayed() {
+    NodeMetadata inQuarantine() {
         return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, lives);
     }
 
     /** The others have taken it in again. */
-    NodeMetadata takenIn(long configured) {
+    NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, lives);
     }
 
     public NodeMetadata ofWitness(boolean is) {
-        return new NodeMetadata(data, starts, astray, joins, met, is, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, met, is, resident, namedAt, lives);
     }
 
     public NodeMetadata meeting(long key, Met peer) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.put(key, peer);
-        return new NodeMetadata(data, starts, astray, joins, next, witness, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, lives);
     }
 
     NodeMetadata forgetting(long key) {
         Map<Long, Met> next = new TreeMap<>(met);
         next.remove(key);
-        return new NodeMetadata(data, starts, astray, joins, next, witness, resident, namedAt, lives);
+        return new NodeMetadata(data, starts, quarantined, joins, next, witness, resident, namedAt, lives);
     }
 }

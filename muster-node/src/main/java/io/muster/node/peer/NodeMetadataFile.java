@@ -38,24 +38,24 @@ public final class NodeMetadataFile {
     private static final int HEAD = 48;
     private static final int NAMED = SLOT - 8;
     private static final int LIVES = NAMED - 8 * NodeMetadata.LIVES_MAX;
-    private static final int ASTRAY = 1;
+    private static final int QUARANTINED = 1;
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
     private static final int RESIDENT = 8;
 
     private final @Nullable LogDevice device;
     private long page;
-    private NodeMetadata diary;
+    private NodeMetadata metadata;
 
-    private NodeMetadataFile(@Nullable LogDevice device, NodeMetadata diary, long page) {
+    private NodeMetadataFile(@Nullable LogDevice device, NodeMetadata metadata, long page) {
         this.device = device;
-        this.diary = diary;
+        this.metadata = metadata;
         this.page = page;
     }
 
     /** The diary of a node that keeps nothing. */
-    public static NodeMetadataFile inMemory(NodeMetadata diary) {
-        return new NodeMetadataFile(null, diary, 0);
+    public static NodeMetadataFile inMemory(NodeMetadata metadata) {
+        return new NodeMetadataFile(null, metadata, 0);
     }
 
     /**
@@ -77,7 +77,7 @@ public final class NodeMetadataFile {
                 // else a power loss could bring it back under the name that its successor gets
                 device.forceDirectory("");
             }
-            NodeMetadata first = found == null ? fresh : found.diary;
+            NodeMetadata first = found == null ? fresh : found.metadata;
             try (LogDevice.File file = device.create(NEW, 2L * SLOT)) {
                 file.write(0, encode(first, 2));
                 file.write(SLOT, encode(first, 1));
@@ -105,7 +105,7 @@ public final class NodeMetadataFile {
      */
     public static Optional<NodeMetadata> peek(LogDevice device) {
         NodeMetadataFile found = device.exists(NAME) ? read(device) : null;
-        return found == null ? Optional.empty() : Optional.of(found.diary);
+        return found == null ? Optional.empty() : Optional.of(found.metadata);
     }
 
     private static @Nullable NodeMetadataFile read(LogDevice device) {
@@ -143,7 +143,7 @@ public final class NodeMetadataFile {
         return new NodeMetadata(
                 bytes.getLong(at + 24),
                 bytes.getLong(at + 32),
-                (flags & ASTRAY) != 0,
+                (flags & QUARANTINED) != 0,
                 (flags & JOINS) != 0,
                 met,
                 (flags & WITNESS) != 0,
@@ -152,31 +152,31 @@ public final class NodeMetadataFile {
                 lives);
     }
 
-    private static ByteBuffer encode(NodeMetadata diary, long page) {
+    private static ByteBuffer encode(NodeMetadata metadata, long page) {
         ByteBuffer slot = ByteBuffer.allocate(SLOT);
         slot.putLong(0, MAGIC).putInt(CRC_FROM, 1).putLong(16, page);
-        slot.putLong(24, diary.data()).putLong(32, diary.starts());
+        slot.putLong(24, metadata.data()).putLong(32, metadata.starts());
         slot.putInt(
                 40,
-                (diary.astray() ? ASTRAY : 0)
-                        | (diary.joins() ? JOINS : 0)
-                        | (diary.witness() ? WITNESS : 0)
-                        | (diary.resident() ? RESIDENT : 0));
-        slot.putInt(44, diary.met().size()).putLong(NAMED, diary.namedAt());
+                (metadata.quarantined() ? QUARANTINED : 0)
+                        | (metadata.joins() ? JOINS : 0)
+                        | (metadata.witness() ? WITNESS : 0)
+                        | (metadata.resident() ? RESIDENT : 0));
+        slot.putInt(44, metadata.met().size()).putLong(NAMED, metadata.namedAt());
         slot.position(HEAD);
-        diary.met().forEach((key, peer) -> slot.putLong(key)
+        metadata.met().forEach((key, peer) -> slot.putLong(key)
                 .putLong(peer.data())
                 .putLong(peer.starts())
                 .putLong(peer.life()));
         slot.position(LIVES);
-        diary.lives().forEach(slot::putLong);
+        metadata.lives().forEach(slot::putLong);
         slot.putInt(8, RecordFormat.crc(slot, CRC_FROM, SLOT - CRC_FROM));
         return slot.clear();
     }
 
     /** What stands in it. */
-    public NodeMetadata diary() {
-        return diary;
+    public NodeMetadata metadata() {
+        return metadata;
     }
 
     /** Whether it outlives the process. */
@@ -200,7 +200,7 @@ public final class NodeMetadataFile {
             }
             page = number;
         }
-        diary = next;
+        metadata = next;
     }
 
     /**
@@ -209,7 +209,7 @@ public final class NodeMetadataFile {
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {
-            file.write((page & 1) * SLOT, encode(diary, page));
+            file.write((page & 1) * SLOT, encode(metadata, page));
             file.force();
         }
         directory.forceDirectory("");

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
  * later whether a page is durable. One write at a time, always of the newest page.
  */
 public final class NodeMetadataWriter {
-    private record Page(long number, NodeMetadata diary) {}
+    private record Page(long number, NodeMetadata metadata) {}
 
     private final NodeMetadataFile file;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final AtomicBoolean writing = new AtomicBoolean();
     private volatile Runnable whenDurable = () -> {};
     private volatile Consumer<Throwable> onFailure = failure -> {};
@@ -24,10 +24,10 @@ public final class NodeMetadataWriter {
     private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
 
     /** Takes over an open diary. */
-    public NodeMetadataWriter(NodeMetadataFile file, NodeEnvironment surroundings) {
+    public NodeMetadataWriter(NodeMetadataFile file, NodeEnvironment environment) {
         this.file = file;
-        this.surroundings = surroundings;
-        this.newest = new Page(0, file.diary());
+        this.environment = environment;
+        this.newest = new Page(0, file.metadata());
     }
 
     /**
@@ -42,7 +42,7 @@ public final class NodeMetadataWriter {
     }
 
     public NodeMetadata now() {
-        return newest.diary;
+        return newest.metadata;
     }
 
     boolean keeps() {
@@ -73,7 +73,7 @@ public final class NodeMetadataWriter {
 
     private void write() {
         if (writing.compareAndSet(false, true)) {
-            surroundings.run("muster-diary", this::writeNewest);
+            environment.run("muster-diary", this::writeNewest);
         }
     }
 
@@ -101,7 +101,7 @@ public final class NodeMetadataWriter {
         }
         Page page = newest;
         try {
-            file.write(page.diary);
+            file.write(page.metadata);
         } catch (RuntimeException e) {
             // stays so: a disk that has refused once is asked no more
             onFailure.accept(e);

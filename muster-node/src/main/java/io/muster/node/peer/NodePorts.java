@@ -46,7 +46,7 @@ public interface NodePorts {
     void membersChanged();
 
     /** Whom this node has met. */
-    PeerAdmission acquaintances();
+    PeerAdmission peerAdmission();
 
     /** A voter has lost what it had acknowledged: lets go of it until it was taken in again. */
     void distrust(long key);

@@ -36,33 +36,33 @@ public final class PeerAdmission implements HandshakePolicy {
 
     private final MusterConfig config;
     private final long self;
-    private final NodeMetadataWriter diary;
-    private final NodeEnvironment surroundings;
+    private final NodeMetadataWriter metadata;
+    private final NodeEnvironment environment;
     private final JoinRequests claims = new JoinRequests();
-    private final RecentRejections rebuffs = new RecentRejections();
+    private final RecentRejections rejections = new RecentRejections();
     // number of the page on which a peer was noted last
     private final Map<Long, Long> noted = new HashMap<>();
     // members whom the others have taken in again, as they say, while the log of this node does not know it yet
     private final Map<Long, NodeMetadata.Met> behind = new HashMap<>();
-    private final PeerAttributes introductions;
+    private final PeerAttributes peerRegistry;
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private long news;
     private boolean renewed;
     private long warnedAt;
     private boolean turned;
-    private volatile @Nullable String complaint;
+    private volatile @Nullable String rejectionReason;
     private long complainedAt;
     private volatile boolean givenUp;
     private long begunAt;
 
     public PeerAdmission(
-            MusterConfig config, Set<Integer> commands, NodeMetadataWriter diary, NodeEnvironment surroundings) {
+            MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata, NodeEnvironment environment) {
         this.config = config;
         this.self = NodeKey.of(config.node().id());
-        this.diary = diary;
-        this.surroundings = surroundings;
-        this.introductions = new PeerAttributes(config, commands);
+        this.metadata = metadata;
+        this.environment = environment;
+        this.peerRegistry = new PeerAttributes(config, commands);
     }
 
     /**
@@ -76,12 +76,12 @@ public final class PeerAdmission implements HandshakePolicy {
             Supplier<List<Status>> replicas, Supplier<List<Status>> everywhere, Supplier<List<String>> members) {
         logs = new LoggedMembership(replicas, everywhere);
         addresses = members;
-        begunAt = surroundings.nanoTime();
+        begunAt = environment.nanoTime();
     }
 
     @Override
     public HandshakeInfo passport(long peer, @Nullable Hello theirs) {
-        NodeMetadata own = diary.now();
+        NodeMetadata own = metadata.now();
         boolean answers = theirs != null && theirs.lane() == Hello.PROBE;
         return new HandshakeInfo(
                 own.data(),
@@ -94,22 +94,22 @@ public final class PeerAdmission implements HandshakePolicy {
                 answers ? fitting(addresses.get()) : List.of(),
                 answers ? logs.voters(self) : 0,
                 config.membership().witness(),
-                own.astray() ? 0 : loggedData(peer),
+                own.quarantined() ? 0 : loggedData(peer),
                 config.node().labels(),
                 own.lives().stream().skip(1).toList(),
-                answers ? Set.of() : introductions.commands());
+                answers ? Set.of() : peerRegistry.commands());
     }
 
     /** By which data a peer is known, before all by the log: what this node has met itself may be long ago. */
     private long loggedData(long peer) {
         Membership.Member member = logs.member(peer);
         long logged = member == null ? 0 : MemberInfo.of(member).data();
-        return logged == 0 || !diary.keeps() ? data(peer) : logged;
+        return logged == 0 || !metadata.keeps() ? data(peer) : logged;
     }
 
     private HandshakeInfo.Wish wish(NodeMetadata own) {
         boolean votes = config.membership().votes();
-        if (own.astray()) {
+        if (own.quarantined()) {
             return logs.any()
                     ? HandshakeInfo.Wish.AGAIN
                     : votes ? HandshakeInfo.Wish.VOTER_ANEW : HandshakeInfo.Wish.LEARNER_ANEW;
@@ -122,7 +122,7 @@ public final class PeerAdmission implements HandshakePolicy {
 
     /** Whether a group has yet to take this node in: each has a leader of its own, who must have been asked. */
     public boolean joins() {
-        HandshakeInfo.Wish wish = wish(diary.now());
+        HandshakeInfo.Wish wish = wish(metadata.now());
         return wish == HandshakeInfo.Wish.VOTER || wish == HandshakeInfo.Wish.LEARNER;
     }
 
@@ -146,7 +146,7 @@ public final class PeerAdmission implements HandshakePolicy {
         Refusal refusal = judge(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // others who are refused may only have the name of the one that is known here
-            introductions.note(theirs.key(), theirs.passport());
+            peerRegistry.note(theirs.key(), theirs.passport());
             news++;
         }
         return refusal;
@@ -155,10 +155,10 @@ public final class PeerAdmission implements HandshakePolicy {
     private @Nullable Refusal judge(Hello theirs, boolean present) {
         HandshakeInfo shown = theirs.passport();
         long key = theirs.key();
-        NodeMetadata.Met known = diary.now().met().get(key);
+        NodeMetadata.Met known = metadata.now().met().get(key);
         NodeMetadata.Met now = new NodeMetadata.Met(shown.data(), shown.starts(), theirs.incarnation());
-        boolean astray = shown.wish().again();
-        if (now.equals(known) && !astray) {
+        boolean quarantined = shown.wish().again();
+        if (now.equals(known) && !quarantined) {
             return null;
         }
         boolean same = known != null && known.data() == now.data();
@@ -172,7 +172,7 @@ public final class PeerAdmission implements HandshakePolicy {
                             + " copy of it: " + old);
         }
         boolean strange = known == null ? logs.nameOthers(key, now.data()) : !same;
-        if (strange && !astray && isForeign(theirs)) {
+        if (strange && !quarantined && isForeign(theirs)) {
             return new Refusal(
                     DisconnectReason.WRONG_CLUSTER,
                     "this '" + theirs.nodeId() + "' is not the one that '"
@@ -182,8 +182,8 @@ public final class PeerAdmission implements HandshakePolicy {
                             + "'. Give each its own muster.cluster.name, and look where these addresses lead. If an old"
                             + " copy of its data was put back, start it with an empty directory");
         }
-        if ((strange || astray) && !logs.name(key, now.data()) && !playful(now)) {
-            if (astray || (shown.namedAt() <= logs.configured(key) && !logs.nameAnywhere(key, now.data()))) {
+        if ((strange || quarantined) && !logs.name(key, now.data()) && !playful(now)) {
+            if (quarantined || (shown.namedAt() <= logs.configured(key) && !logs.nameAnywhere(key, now.data()))) {
                 return lost(theirs, present);
             }
             behind.put(key, now);
@@ -203,12 +203,12 @@ public final class PeerAdmission implements HandshakePolicy {
      * others had lost theirs.
      */
     private boolean isForeign(Hello theirs) {
-        NodeMetadata own = diary.now();
+        NodeMetadata own = metadata.now();
         long yours = theirs.passport().yourData();
         return yours != 0
                 && yours != own.data()
-                && diary.keeps()
-                && !own.astray()
+                && metadata.keeps()
+                && !own.quarantined()
                 && !logs.nameAnywhere(theirs.key(), theirs.passport().data());
     }
 
@@ -218,25 +218,25 @@ public final class PeerAdmission implements HandshakePolicy {
      * @return 0 if it was not met yet, or if nobody is known by data here since this node keeps none itself
      */
     public long data(long key) {
-        if (!diary.keeps()) {
+        if (!metadata.keeps()) {
             return 0;
         }
         if (key == self) {
-            return diary.now().data();
+            return metadata.now().data();
         }
         NodeMetadata.Met late = behind.get(key);
-        NodeMetadata.Met met = late == null ? diary.now().met().get(key) : late;
+        NodeMetadata.Met met = late == null ? metadata.now().met().get(key) : late;
         return met == null ? 0 : met.data();
     }
 
     /** Whether a configuration of a group means this node as it is now; see {@link NodeMetadata#isMeant}. */
     public boolean isMeant(int group, long named) {
-        return !diary.keeps() || diary.now().isMeant(group, named);
+        return !metadata.keeps() || metadata.now().isMeant(group, named);
     }
 
     /** Whether this node was one of those with whom a group begins that names it so. On any thread. */
     public boolean founds(int group, long named) {
-        return diary.now().isMeant(group, named);
+        return metadata.now().isMeant(group, named);
     }
 
     /** Whether the others have taken a member in again, while the log of this node does not know it yet. */
@@ -245,28 +245,28 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** Whether this node has lost data once, and was taken in again. */
-    public boolean wasAstray() {
-        return diary.now().namedAt() > 0;
+    public boolean wasQuarantined() {
+        return metadata.now().namedAt() > 0;
     }
 
     /** Whether nodes are known by their data here. */
     public boolean keeps() {
-        return diary.keeps();
+        return metadata.keeps();
     }
 
     private void meet(long key, NodeMetadata.Met now) {
-        NodeMetadata own = diary.now();
+        NodeMetadata own = metadata.now();
         if (own.met().size() >= NodeMetadata.MET_MAX) {
             // there are more than a cluster has members, so some are none any more
             for (long old : own.met().keySet()) {
                 if (logs.member(old) == null) {
                     own = own.forgetting(old);
                     noted.remove(old);
-                    introductions.forget(old);
+                    peerRegistry.forget(old);
                 }
             }
         }
-        noted.put(key, diary.change(own.meeting(key, now)));
+        noted.put(key, metadata.change(own.meeting(key, now)));
         news++;
     }
 
@@ -277,7 +277,7 @@ public final class PeerAdmission implements HandshakePolicy {
                     "another process with muster.node.id '" + theirs.nodeId() + "' and other data is connected with '"
                             + config.node().id() + "'; give every node its own");
         }
-        claims.put(theirs, true, surroundings.nanoTime());
+        claims.put(theirs, true, environment.nanoTime());
         return new Refusal(
                 DisconnectReason.OTHER_DATA,
                 "node '" + theirs.nodeId() + "' has not the data any more by which '"
@@ -290,7 +290,7 @@ public final class PeerAdmission implements HandshakePolicy {
      * them in again all is well; where none is left they may begin with what the others have.
      */
     private boolean playful(NodeMetadata.Met now) {
-        return now.starts() == 0 && !diary.keeps() && logs.leaderless();
+        return now.starts() == 0 && !metadata.keeps() && logs.leaderless();
     }
 
     @Override
@@ -301,11 +301,11 @@ public final class PeerAdmission implements HandshakePolicy {
         // who was removed may come anew, but not with what he has kept; members show what they have lost by connecting
         boolean wants = shown.wish().joins() && !(member && shown.wish().anew());
         if (wants && shown.data() != 0) {
-            NodeMetadata.Met known = diary.now().met().get(theirs.key());
+            NodeMetadata.Met known = metadata.now().met().get(theirs.key());
             if (!member || (known != null && known.data() != shown.data())) {
-                claims.put(theirs, member, surroundings.nanoTime());
+                claims.put(theirs, member, environment.nanoTime());
             } else if (logs.lacks(theirs.key())) {
-                claims.put(theirs, false, surroundings.nanoTime());
+                claims.put(theirs, false, environment.nanoTime());
             }
         }
     }
@@ -321,7 +321,7 @@ public final class PeerAdmission implements HandshakePolicy {
         }
         // whoever is no member any more, and has not heard of that, judges by a log that has ended; but that these data
         // have gone back in time is true whoever says it
-        NodeMetadata own = diary.now();
+        NodeMetadata own = metadata.now();
         if (reason == DisconnectReason.OTHER_DATA && peer != 0 && logs.hasLeft(peer, self, own)) {
             return;
         }
@@ -329,13 +329,13 @@ public final class PeerAdmission implements HandshakePolicy {
         if (reason == DisconnectReason.OLD_DATA && !renewed) {
             // under the old number nobody would ever know these data from those that are lost
             renewed = true;
-            diary.change(own.renewed(surroundings.random().nextLong() | 1));
-        } else if (!own.astray() && diary.keeps()) {
-            diary.change(own.strayed());
+            metadata.change(own.renewed(environment.random().nextLong() | 1));
+        } else if (!own.quarantined() && metadata.keeps()) {
+            metadata.change(own.inQuarantine());
         }
         news++;
-        turned |= !own.astray() && astray();
-        if (!own.astray()) {
+        turned |= !own.quarantined() && quarantined();
+        if (!own.quarantined()) {
             LOG.log(Level.WARNING, () -> "MUSTER-0604 " + text);
         }
     }
@@ -344,15 +344,15 @@ public final class PeerAdmission implements HandshakePolicy {
     @Override
     public void unknown(Hello theirs) {
         boolean newer = theirs.passport().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
-        if (!diary.keeps() || !newer || !logs.isAlone(self)) {
+        if (!metadata.keeps() || !newer || !logs.isAlone(self)) {
             return;
         }
-        long now = surroundings.nanoTime();
+        long now = environment.nanoTime();
         String what =
                 "'" + theirs.nodeId() + "' is a member of this cluster, and the data of this node know of no other one";
         String mend = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
-        if (diary.now().isDisproved(theirs.passport(), now - begunAt < JoinRequests.LASTS_NANOS)) {
+        if (metadata.now().isDisproved(theirs.passport(), now - begunAt < JoinRequests.LASTS_NANOS)) {
             dismissed(DisconnectReason.OLD_DATA, what + ": they are lost, or an old copy. " + mend, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // nothing tells it from a node of another cluster that has a wrong address; so both go on
@@ -367,17 +367,17 @@ public final class PeerAdmission implements HandshakePolicy {
 
     @Override
     public void refused(PeerAddress address, DisconnectReason reason, String text) {
-        rebuffs.add(address, reason, text, surroundings.nanoTime());
+        rejections.add(address, reason, text, environment.nanoTime());
     }
 
     /** Who is refused by whom, to be put behind a reason; empty if nobody is. On any thread. */
-    public String rebuffs() {
-        return rebuffs.text(surroundings.nanoTime());
+    public String rejections() {
+        return rejections.text(environment.nanoTime());
     }
 
     private void complain(String code, String text) {
-        complaint = code + " " + text;
-        complainedAt = surroundings.nanoTime();
+        rejectionReason = code + " " + text;
+        complainedAt = environment.nanoTime();
     }
 
     /**
@@ -385,27 +385,27 @@ public final class PeerAdmission implements HandshakePolicy {
      * as they count on the second, that is told only once it cannot be forgotten.
      */
     public boolean takeTurned() {
-        boolean since = turned && (astray() || diary.isDurable());
+        boolean since = turned && (quarantined() || metadata.isDurable());
         turned &= !since;
         return since;
     }
 
     /** A voter lacks what it had acknowledged: it is no longer who it was. */
     void distrust(long key) {
-        NodeMetadata.Met known = diary.now().met().get(key);
+        NodeMetadata.Met known = metadata.now().met().get(key);
         if (known != null) {
-            diary.change(diary.now().meeting(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
+            metadata.change(metadata.now().meeting(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
         }
     }
 
     /** Looks whether this node was taken in again, and forgets those who want nothing any more. */
     public void tick(long now) {
-        NodeMetadata own = diary.now();
-        if (own.astray() && logs.name(self, own.data())) {
-            diary.change(own.takenIn(logs.configured(self)));
+        NodeMetadata own = metadata.now();
+        if (own.quarantined() && logs.name(self, own.data())) {
+            metadata.change(own.readmitted(logs.configured(self)));
             news++;
             turned = true;
-            complaint = null;
+            rejectionReason = null;
             LOG.log(Level.INFO, () -> "node " + config.node().id() + " was taken in again");
         }
         behind.entrySet().removeIf(each -> {
@@ -415,9 +415,9 @@ public final class PeerAdmission implements HandshakePolicy {
             }
             return caughtUp;
         });
-        if (complaint != null && now - complainedAt > JoinRequests.LASTS_NANOS) {
+        if (rejectionReason != null && now - complainedAt > JoinRequests.LASTS_NANOS) {
             givenUp = false;
-            complaint = own.astray() ? complaint : null;
+            rejectionReason = own.quarantined() ? rejectionReason : null;
         }
         claims.tick(now, logs);
     }
@@ -428,13 +428,13 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /** What the others say of themselves. */
-    public PeerAttributes introductions() {
-        return introductions;
+    public PeerAttributes peerRegistry() {
+        return peerRegistry;
     }
 
     /** What is known of a member and does not stand in the log yet: founders say nothing but their ids there. */
     public MemberInfo completed(long key, MemberInfo logged) {
-        NodeMetadata own = diary.now();
+        NodeMetadata own = metadata.now();
         NodeMetadata.Met peer = key == self
                 ? new NodeMetadata.Met(own.data(), own.starts(), 0)
                 : own.met().get(key);
@@ -442,15 +442,15 @@ public final class PeerAdmission implements HandshakePolicy {
             return logged;
         }
         // unless it has come with other data since, by which it was just taken in again
-        HandshakeInfo last = introductions.of(key);
+        HandshakeInfo last = peerRegistry.of(key);
         boolean present = last == null || last.data() == peer.data();
-        boolean names = logged.data() == 0 || (peer.starts() == 0 && !diary.keeps() && present);
+        boolean names = logged.data() == 0 || (peer.starts() == 0 && !metadata.keeps() && present);
         return new MemberInfo(
                 logged.id(),
-                logged.address().isEmpty() ? introductions.address(key) : logged.address(),
+                logged.address().isEmpty() ? peerRegistry.address(key) : logged.address(),
                 names ? peer.data() : logged.data(),
                 logged.rises(),
-                introductions.witness(key, logged));
+                peerRegistry.witness(key, logged));
     }
 
     /** A number that changes when a member has introduced itself, or is known by other data. */
@@ -460,12 +460,12 @@ public final class PeerAdmission implements HandshakePolicy {
 
     /** Whether what is known of a peer is durable, so that its word may count. */
     public boolean mayCount(long peer) {
-        return diary.isDurable() || noted.getOrDefault(peer, 0L) <= diary.durable();
+        return metadata.isDurable() || noted.getOrDefault(peer, 0L) <= metadata.durable();
     }
 
     /** Whether the data of this node are not what they were, so that it must not vote. */
-    public boolean astray() {
-        return diary.now().astray();
+    public boolean quarantined() {
+        return metadata.now().quarantined();
     }
 
     /**
@@ -473,13 +473,13 @@ public final class PeerAdmission implements HandshakePolicy {
      * should that have been a mistake, it is mended by stopping the new cluster.
      */
     public boolean silenced() {
-        return astray() || givenUp;
+        return quarantined() || givenUp;
     }
 
     /** What others have against this node, with a code; null if nothing. On any thread. */
-    public @Nullable String complaint() {
-        String last = complaint;
-        return last != null || !astray()
+    public @Nullable String rejectionReason() {
+        String last = rejectionReason;
+        return last != null || !quarantined()
                 ? last
                 : "MUSTER-0604 this node has lost data that the others know: it neither votes nor leads until they have"
                         + " taken it in again";

@@ -105,7 +105,7 @@ public final class PeerAttributes {
     }
 
     /** Whether a peer has lost data and does not know yet that it was taken in again: it would give no vote. */
-    public boolean isAstray(long key) {
+    public boolean isQuarantined(long key) {
         HandshakeInfo last = said.get(key);
         return last != null && last.wish().again();
     }

@@ -17,13 +17,13 @@ public final class RecentRejections {
 
     private static final int SHOWN_MAX = 3;
 
-    private final Map<String, Rebuff> last = new ConcurrentHashMap<>();
+    private final Map<String, Rejection> last = new ConcurrentHashMap<>();
 
-    private record Rebuff(String text, long at) {}
+    private record Rejection(String text, long at) {}
 
     public void add(PeerAddress address, DisconnectReason reason, String text, long now) {
         last.values().removeIf(old -> now - old.at() > LASTS_NANOS);
-        last.put(address.endpoint(), new Rebuff(reason.label() + " " + text, now));
+        last.put(address.endpoint(), new Rejection(reason.label() + " " + text, now));
     }
 
     /** To be put behind a reason; empty if nobody is refused now. */

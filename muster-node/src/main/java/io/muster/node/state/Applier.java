@@ -48,7 +48,7 @@ public final class Applier implements Duty {
     private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
     private final SnapshotStore store;
     private final SnapshotScheduler snapshots;
-    private final ApplyProgress pulse;
+    private final ApplyProgress applyProgress;
     private final Consumer<ApplyTask> onTask = this::carryOut;
     private boolean begun;
     private boolean snapshotWaits;
@@ -61,7 +61,7 @@ public final class Applier implements Duty {
      * @param classLoader context class loader that user code sees
      * @param store where snapshots are read from
      * @param snapshots takes them
-     * @param pulse shared with it
+     * @param applyProgress shared with it
      */
     public Applier(
             Mailbox<LoopEvent> loop,
@@ -69,10 +69,10 @@ public final class Applier implements Duty {
             @Nullable ClassLoader classLoader,
             SnapshotStore store,
             SnapshotScheduler snapshots,
-            ApplyProgress pulse) {
+            ApplyProgress applyProgress) {
         this.store = store;
         this.snapshots = snapshots;
-        this.pulse = pulse;
+        this.applyProgress = applyProgress;
         this.loop = loop;
         this.metrics = metrics;
         this.classLoader = classLoader;
@@ -138,7 +138,7 @@ public final class Applier implements Duty {
             found = store.read(group, mark.last());
         }
         try (SnapshotReader reader = found.get()) {
-            state.restore(mark, pulse.with(reader));
+            state.restore(mark, applyProgress.with(reader));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -151,7 +151,7 @@ public final class Applier implements Duty {
     private boolean apply(ApplyTask.Entries task) {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
-        Applied[] results = task.state.apply(fresh, pulse::beat);
+        Applied[] results = task.state.apply(fresh, applyProgress::beat);
         metrics.applied(results.length);
         List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);
         for (int i = 0; i < results.length; i++) {
@@ -195,7 +195,7 @@ public final class Applier implements Duty {
 
     @Override
     public long stalledNanos(long nowNanos) {
-        return pulse.stalledNanos(nowNanos);
+        return applyProgress.stalledNanos(nowNanos);
     }
 
     @Override

@@ -10,11 +10,11 @@ import java.util.List;
  * there are no more groups than appliers each has one of its own, and what blocks in one group delays no other.
  *
  * @param all the appliers
- * @param lasting ids of the groups that last as long as the node, in ascending order
+ * @param staticGroups ids of the groups that last as long as the node, in ascending order
  */
 @SuppressWarnings("ArrayRecordComponent")
 public // never compared
-record ApplierPool(List<Applier> all, int[] lasting) {
+record ApplierPool(List<Applier> all, int[] staticGroups) {
     /** More of them would let fewer groups wait for each other, and take memory from everybody. */
     static final int MAX = 8;
 
@@ -30,16 +30,16 @@ record ApplierPool(List<Applier> all, int[] lasting) {
         return more ? MAX : Math.min(MAX, groups);
     }
 
-    public static ApplierPool of(List<Applier> all, Collection<Integer> lasting) {
+    public static ApplierPool of(List<Applier> all, Collection<Integer> staticGroups) {
         return new ApplierPool(
-                all, lasting.stream().mapToInt(Integer::intValue).sorted().toArray());
+                all, staticGroups.stream().mapToInt(Integer::intValue).sorted().toArray());
     }
 
     /** Where the entries of a group go. Those that are created have consecutive numbers. */
     public Mailbox<ApplyTask> tasks(int group) {
         int place = group < 0
-                ? lasting.length + Math.floorMod(group & Integer.MAX_VALUE, all.size())
-                : Math.max(0, Arrays.binarySearch(lasting, group));
+                ? staticGroups.length + Math.floorMod(group & Integer.MAX_VALUE, all.size())
+                : Math.max(0, Arrays.binarySearch(staticGroups, group));
         return all.get(place % all.size()).tasks();
     }
 }

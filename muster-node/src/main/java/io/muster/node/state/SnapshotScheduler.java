@@ -78,11 +78,11 @@ public final class SnapshotScheduler {
 
     private final SnapshotStore store;
     private final MusterConfig.Snapshots config;
-    private final Mailbox<SnapshotTask> courier;
+    private final Mailbox<SnapshotTask> snapshotWorker;
     private final Mailbox<LoopEvent> loop;
     private final NodeMetrics metrics;
     private final LongSupplier logged;
-    private final ApplyProgress pulse;
+    private final ApplyProgress applyProgress;
     /** Bytes of the last snapshots of all groups here, when somebody looked last. */
     private long sizes;
 
@@ -94,23 +94,23 @@ public final class SnapshotScheduler {
      * For one applier.
      *
      * @param logged bytes that the log of all groups has written so far
-     * @param pulse of that applier
+     * @param applyProgress of that applier
      */
     public SnapshotScheduler(
             SnapshotStore store,
             MusterConfig.Snapshots config,
-            Mailbox<SnapshotTask> courier,
+            Mailbox<SnapshotTask> snapshotWorker,
             Mailbox<LoopEvent> loop,
             NodeMetrics metrics,
             LongSupplier logged,
-            ApplyProgress pulse) {
+            ApplyProgress applyProgress) {
         this.store = store;
         this.config = config;
-        this.courier = courier;
+        this.snapshotWorker = snapshotWorker;
         this.loop = loop;
         this.metrics = metrics;
         this.logged = logged;
-        this.pulse = pulse;
+        this.applyProgress = applyProgress;
     }
 
     /** After so much time something may be due in a group that nobody calls. */
@@ -121,7 +121,7 @@ public final class SnapshotScheduler {
     private Due of(int group, GroupStateMachine state, long now) {
         Due known = groups.get(group);
         if (known == null) {
-            known = new Due(state, new SnapshotProgress(metrics, pulse::now));
+            known = new Due(state, new SnapshotProgress(metrics, applyProgress::now));
             known.begin(now, logged.getAsLong());
             groups.put(group, known);
         }
@@ -162,7 +162,7 @@ public final class SnapshotScheduler {
      * @return whether a snapshot is due that has to wait until the courier is done with the last one
      */
     boolean look(long now) {
-        while (!gone.isEmpty() && courier.offer(new SnapshotTask.Forget(gone.getFirst()))) {
+        while (!gone.isEmpty() && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst()))) {
             gone.removeFirst();
         }
         boolean waits = false;
@@ -200,9 +200,9 @@ public final class SnapshotScheduler {
 
     /** The commands of all groups of this applier wait meanwhile. */
     private void takeTimed(int group, Due due, long now) {
-        long began = pulse.beat();
+        long began = applyProgress.beat();
         take(group, due, now);
-        metrics.paused(pulse.beat() - began);
+        metrics.paused(applyProgress.beat() - began);
     }
 
     private void take(int group, Due due, long now) {
@@ -219,7 +219,7 @@ public final class SnapshotScheduler {
             StateWriter frozen = due.state.freeze();
             if (frozen != null) {
                 // a courier with so much to do gets it the next time
-                if (!courier.offer(new SnapshotTask.Save(group, mark, due.progress, frozen))) {
+                if (!snapshotWorker.offer(new SnapshotTask.Save(group, mark, due.progress, frozen))) {
                     due.progress.end();
                 }
                 return;
@@ -229,7 +229,7 @@ public final class SnapshotScheduler {
             return;
         }
         SnapshotWriter writer = written(group, mark, due);
-        if (writer != null && !courier.offer(new SnapshotTask.Finish(group, mark, due.progress, writer))) {
+        if (writer != null && !snapshotWorker.offer(new SnapshotTask.Finish(group, mark, due.progress, writer))) {
             due.progress.end();
             SnapshotWorker.giveUp(writer);
         }
@@ -246,7 +246,7 @@ public final class SnapshotScheduler {
             return null;
         }
         try {
-            due.state.save(pulse.with(writer));
+            due.state.save(applyProgress.with(writer));
             return writer;
         } catch (IOException | RuntimeException e) {
             SnapshotWorker.giveUp(writer);

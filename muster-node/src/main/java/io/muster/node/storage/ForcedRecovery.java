@@ -61,7 +61,7 @@ public final class ForcedRecovery {
     private final LogDevice device;
     private final LogIdentity known;
     private final RandomGenerator random;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
 
     /**
      * Reads and changes nothing yet.
@@ -69,11 +69,11 @@ public final class ForcedRecovery {
      * @param device the files of a locked directory in which nothing is damaged
      * @param known its identity
      */
-    ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment surroundings) {
+    ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment environment) {
         this.device = device;
         this.known = known;
-        this.random = surroundings.random();
-        this.surroundings = surroundings;
+        this.random = environment.random();
+        this.environment = environment;
     }
 
     /** What has to be said before anything is done. */
@@ -115,31 +115,30 @@ public final class ForcedRecovery {
         LogOwner owner = known.owner();
         UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
         IdentityFile identity =
-                IdentityFile.openOrCreate(device, owner, known.blockBytes(), random, surroundings.clock());
+                IdentityFile.openOrCreate(device, owner, known.blockBytes(), random, environment.clock());
         List<Kept> kept = new ArrayList<>();
         try (LogStore log = storage.log(owner, directory).orElseGet(() -> segments(identity));
                 SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device)) {
-            NodeMetadataFile diary = NodeMetadataFile.open(device, NodeMetadata.fresh(random.nextLong() | 1, false));
-            if (diary.diary().witness()) {
+            NodeMetadataFile metadata = NodeMetadataFile.open(device, NodeMetadata.fresh(random.nextLong() | 1, false));
+            if (metadata.metadata().witness()) {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' is a witness and holds no state: take the data of another node");
             }
-            NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), diary, snapshots, null);
+            NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null);
             SortedSet<Integer> groups = log.groups();
             groups.addAll(snapshots.groups());
             List<Write> unit = new ArrayList<>();
-            long data = diary.diary().data();
+            long data = metadata.metadata().data();
             groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, unit)));
             if (kept.stream().allMatch(group -> group.lastIndex() == 0)) {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' holds no entry of any group: take the data of another node");
             }
-            Successor successor =
-                    known.succeededBy(cluster, surroundings.clock().millis());
+            Successor successor = known.succeededBy(cluster, environment.clock().millis());
             identity.succeed(successor);
             log.write(unit);
             log.force();
-            diary.write(new NodeMetadata(data, diary.diary().starts(), false, false, Map.of()));
+            metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of()));
             identity.succeed(successor.completed());
         }
         NewCluster made =
@@ -150,7 +149,7 @@ public final class ForcedRecovery {
 
     private LogStore segments(IdentityFile identity) {
         LogOptions options = new LogOptions(SEGMENT_BYTES, known.blockBytes(), true);
-        return SegmentedLog.open(device, identity, options, random, surroundings.clock());
+        return SegmentedLog.open(device, identity, options, random, environment.clock());
     }
 
     private Kept leadAlone(int group, Restored held, long data, List<Write> unit) {

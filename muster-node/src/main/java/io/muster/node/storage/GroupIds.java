@@ -20,7 +20,7 @@ public final class GroupIds {
     public static final String CATALOG_NAME = "muster-groups";
 
     private static final int DEFAULT = 1;
-    private static final int CATALOGUE = 2;
+    private static final int CATALOG = 2;
     private static final int RESERVED = 1024;
 
     private GroupIds() {}
@@ -47,7 +47,7 @@ public final class GroupIds {
             return DEFAULT;
         }
         if (name.equals(CATALOG_NAME)) {
-            return CATALOGUE;
+            return CATALOG;
         }
         CRC32C crc = new CRC32C();
         crc.update(name.getBytes(StandardCharsets.UTF_8));

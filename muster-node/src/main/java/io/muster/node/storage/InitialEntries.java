@@ -56,12 +56,12 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
      * groups have now. A node that knows of no members, or perhaps only of those of long ago, notes which groups it
      * waits for: what they begin with is long decided elsewhere.
      *
-     * @param founders of the cluster, null if this node is none
+     * @param initialVoters of the cluster, null if this node is none
      * @param arrives whether the members that it knows of may be those of long ago
      */
-    void write(@Nullable InitialVoters founders, boolean arrives) {
+    void write(@Nullable InitialVoters initialVoters, boolean arrives) {
         InitialVoters known = arrives ? null : present();
-        InitialVoters voters = known == null ? founders : known;
+        InitialVoters voters = known == null ? initialVoters : known;
         List<Write> unit = new ArrayList<>();
         Set<Integer> here = log.groups();
         for (int group : groups) {

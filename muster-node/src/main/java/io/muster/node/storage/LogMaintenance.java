@@ -23,12 +23,12 @@ public final class LogMaintenance implements Duty {
     private final LogStore log;
     private final Bell bell = new Bell();
     private final NodeHealth health;
-    private final DiskSpaceMonitor watermark;
+    private final DiskSpaceMonitor diskMonitor;
 
-    public LogMaintenance(LogStore log, NodeHealth health, DiskSpaceMonitor watermark) {
+    public LogMaintenance(LogStore log, NodeHealth health, DiskSpaceMonitor diskMonitor) {
         this.log = log;
         this.health = health;
-        this.watermark = watermark;
+        this.diskMonitor = diskMonitor;
     }
 
     public Bell bell() {
@@ -42,7 +42,7 @@ public final class LogMaintenance implements Duty {
 
     @Override
     public int doWork(long nowNanos) {
-        watermark.look();
+        diskMonitor.look();
         try {
             log.prepare();
             health.nextSegment();

@@ -53,18 +53,18 @@ record LogOpener(
      * @param owner who wants to use them
      * @param known whether the directory has an identity
      * @param groups ids of the groups
-     * @param diary what the node knows of its past
+     * @param metadata what the node knows of its past
      * @throws DeploymentRejectedException if they belong to somebody else, or not together
      */
-    LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata diary) {
+    LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         LogStore brought = brought(owner);
         if (brought == null) {
             IdentityFile identity = identity(owner, known);
-            demandSegments(identity.identity(), diary);
+            demandSegments(identity.identity(), metadata);
             return segments(identity);
         }
         try {
-            demandTogether(brought, known, groups, diary);
+            demandTogether(brought, known, groups, metadata);
             identity(owner, known);
             return brought;
         } catch (RuntimeException e) {
@@ -82,16 +82,16 @@ record LogOpener(
     }
 
     /** A node that has run has written something, and if that is not here, an application has brought its log. */
-    static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata diary) {
+    static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata metadata) {
         boolean wrote = !identity.cleanStop() || identity.cleanBatchSeq() > 0;
-        return diary.starts() > 0
-                && !diary.astray()
+        return metadata.starts() > 0
+                && !metadata.quarantined()
                 && !wrote
                 && device.list("log").isEmpty();
     }
 
-    private void demandSegments(LogIdentity identity, NodeMetadata diary) {
-        if (lacksLog(device, identity, diary)) {
+    private void demandSegments(LogIdentity identity, NodeMetadata metadata) {
+        if (lacksLog(device, identity, metadata)) {
             throw NodeStorage.rejected("muster.data.dir: " + directory + " belongs to a node that has run with a log"
                     + " that its application brought, and now brings none. Start it with that storage again, or with an"
                     + " empty directory: then the node gets its state from the others");
@@ -99,7 +99,7 @@ record LogOpener(
     }
 
     /** A log of somebody else's making does not know the identity beside it, so what the two say is compared here. */
-    private void demandTogether(LogStore brought, boolean known, Collection<Integer> groups, NodeMetadata diary) {
+    private void demandTogether(LogStore brought, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         boolean empty = true;
         for (int group : groups) {
             Restored found = brought.restored(group);
@@ -118,7 +118,10 @@ record LogOpener(
                     + " brings another one that is empty. Start without it, or with an empty directory: then the node"
                     + " gets its state from the others");
         }
-        if (empty && diary.starts() > 0 && !diary.joins() && diary.met().isEmpty()) {
+        if (empty
+                && metadata.starts() > 0
+                && !metadata.joins()
+                && metadata.met().isEmpty()) {
             throw NodeStorage.rejected(where + " belongs to a node that has run, and " + who
                     + " brings a log that is empty. It has never met another node that could give it its data again:"
                     + " restore the log, or empty the directory to begin anew without them");

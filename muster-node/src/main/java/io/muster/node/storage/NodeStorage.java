@@ -47,20 +47,20 @@ import org.jspecify.annotations.Nullable;
  * entry of every log, the same bytes on every founder; from then on the members come from the log alone, whatever is
  * configured.
  *
- * @param letGo lets go of snapshots and directory
+ * @param release lets go of snapshots and directory
  * @param files the data directory
  * @param log the open log
  * @param cluster id of the cluster
- * @param diary what the node remembers of itself and of others
+ * @param metadata what the node remembers of itself and of others
  * @param snapshots what covers the beginning of the log
  * @param identity whose data these are, null if nothing is kept
  */
 public record NodeStorage(
-        Runnable letGo,
+        Runnable release,
         LogDevice files,
         LogStore log,
         ClusterId cluster,
-        NodeMetadataFile diary,
+        NodeMetadataFile metadata,
         SnapshotStore snapshots,
         @Nullable LogIdentity identity) {
     private static final String SNAPSHOTS = "snap";
@@ -70,12 +70,12 @@ public record NodeStorage(
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     /** The cluster that this node belongs to already, {@link ClusterId#UNKNOWN} if to none. */
-    public static ClusterId cluster(MusterConfig config, NodeEnvironment surroundings, Storage storage) {
+    public static ClusterId cluster(MusterConfig config, NodeEnvironment environment, Storage storage) {
         Path directory = config.storage().dataDirectory();
         if (directory == null) {
             return ClusterId.UNKNOWN;
         }
-        LogDevice device = made(directory, surroundings);
+        LogDevice device = made(directory, environment);
         try {
             return IdentityFile.peek(storage.files(device))
                     .map(known -> idOf(known.clusterId()))
@@ -86,9 +86,9 @@ public record NodeStorage(
     }
 
     /** What a start does first: a path that is wrong is no failure of the disk. */
-    private static LogDevice made(Path directory, NodeEnvironment surroundings) {
+    private static LogDevice made(Path directory, NodeEnvironment environment) {
         try {
-            return surroundings.device(directory);
+            return environment.device(directory);
         } catch (NoSpaceException e) {
             throw translated(new LogFailedException(directory.toString(), 0, "cannot make the data directory", e));
         } catch (UncheckedIOException e) {
@@ -104,7 +104,7 @@ public record NodeStorage(
      *
      * @param origin where a new node belongs
      * @param groups ids of the groups
-     * @param surroundings open the directory
+     * @param environment open the directory
      * @param storage may bring another log, other snapshots or other files
      * @throws DeploymentRejectedException if the directory is locked or belongs to another node or cluster
      * @throws StorageException if the log cannot be read
@@ -113,10 +113,10 @@ public record NodeStorage(
             MusterConfig config,
             Origin origin,
             Collection<Integer> groups,
-            NodeEnvironment surroundings,
+            NodeEnvironment environment,
             Storage storage) {
         Path directory = config.storage().dataDirectory();
-        NodeMetadata fresh = NodeMetadata.fresh(surroundings.random().nextLong() | 1, origin.founders() == null);
+        NodeMetadata fresh = NodeMetadata.fresh(environment.random().nextLong() | 1, origin.initialVoters() == null);
         if (directory == null) {
             if (storage != Storage.STANDARD) {
                 throw new DeploymentRejectedException(List.of("MUSTER-1512 muster.data.dir: '" + ConfigKeys.MEMORY
@@ -124,27 +124,27 @@ public record NodeStorage(
                         + storage.getClass().getName()
                         + " may remember its votes: name a directory, or bring no storage"));
             }
-            LogStore log = surroundings.log(new MemoryLog());
+            LogStore log = environment.log(new MemoryLog());
             LogDevice files = new MemoryDevice();
             SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
-            new InitialEntries(log, snapshots, groups).write(origin.founders(), false);
+            new InitialEntries(log, snapshots, groups).write(origin.initialVoters(), false);
             return new NodeStorage(
                     () -> {}, files, log, origin.cluster(), NodeMetadataFile.inMemory(fresh), snapshots, null);
         }
-        Runnable letGo;
+        Runnable release;
         try {
-            letGo = surroundings.lock(directory);
+            release = environment.lock(directory);
         } catch (LogFailedException e) {
             throw foreign(e);
         }
         try {
-            LogDevice device = storage.files(surroundings.device(directory));
-            NodeMetadataFile diary = NodeMetadataFile.open(device, fresh);
-            RandomGenerator random = surroundings.random();
-            LogOpener choice = new LogOpener(config, storage, directory, device, random, surroundings.clock());
-            return open(origin, groups, new Opened(letGo, diary, choice), surroundings);
+            LogDevice device = storage.files(environment.device(directory));
+            NodeMetadataFile metadata = NodeMetadataFile.open(device, fresh);
+            RandomGenerator random = environment.random();
+            LogOpener choice = new LogOpener(config, storage, directory, device, random, environment.clock());
+            return open(origin, groups, new Opened(release, metadata, choice), environment);
         } catch (RuntimeException e) {
-            letGo.run();
+            release.run();
             throw translated(e);
         }
     }
@@ -152,12 +152,12 @@ public record NodeStorage(
     /**
      * Where a node belongs that is new.
      *
-     * @param founders voters of the cluster that it founds, null if it joins one
+     * @param initialVoters voters of the cluster that it founds, null if it joins one
      * @param cluster id of the cluster
      */
-    public record Origin(@Nullable InitialVoters founders, ClusterId cluster) {
-        public static Origin founding(InitialVoters founders, String clusterName) {
-            return new Origin(founders, founders.clusterId(clusterName));
+    public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
+        public static Origin founding(InitialVoters initialVoters, String clusterName) {
+            return new Origin(initialVoters, initialVoters.clusterId(clusterName));
         }
 
         public static Origin joining(ClusterId cluster) {
@@ -169,8 +169,8 @@ public record NodeStorage(
         return new ClusterId(cluster.getMostSignificantBits(), cluster.getLeastSignificantBits());
     }
 
-    private static NodeMetadata next(NodeMetadata diary, boolean other, RandomGenerator random) {
-        NodeMetadata started = diary.started(random.nextLong() | 1);
+    private static NodeMetadata next(NodeMetadata metadata, boolean other, RandomGenerator random) {
+        NodeMetadata started = metadata.started(random.nextLong() | 1);
         return other ? started.with(random.nextLong() | 1) : started;
     }
 
@@ -183,10 +183,10 @@ public record NodeStorage(
         all.forEach(this::restored);
     }
 
-    private record Opened(Runnable letGo, NodeMetadataFile diary, LogOpener choice) {}
+    private record Opened(Runnable release, NodeMetadataFile metadata, LogOpener choice) {}
 
     private static NodeStorage open(
-            Origin origin, Collection<Integer> groups, Opened directory, NodeEnvironment surroundings) {
+            Origin origin, Collection<Integer> groups, Opened directory, NodeEnvironment environment) {
         LogDevice device = directory.choice.device();
         String id = directory.choice.config().node().id();
         ClusterId computed = origin.cluster();
@@ -196,7 +196,7 @@ public record NodeStorage(
                 .orElseGet(() -> new UUID(computed.high(), computed.low()));
         LogOwner owner = new LogOwner(cluster, id, NodeKey.of(id));
         LogStore log =
-                surroundings.log(directory.choice.open(owner, known.isPresent(), groups, directory.diary.diary()));
+                environment.log(directory.choice.open(owner, known.isPresent(), groups, directory.metadata.metadata()));
         SnapshotStore snapshots = null;
         try {
             Optional<SnapshotStore> brought = directory.choice.storage().snapshots(owner, directory.choice.directory());
@@ -206,31 +206,31 @@ public record NodeStorage(
             boolean empty = log.groups().stream()
                     .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
             InitialEntries first = new InitialEntries(log, snapshots, groups);
-            NodeMetadata diary = judged(directory.diary.diary(), empty, first, id);
-            if (diary.resident() && !directory.diary.diary().resident()) {
+            NodeMetadata metadata = judged(directory.metadata.metadata(), empty, first, id);
+            if (metadata.resident() && !directory.metadata.metadata().resident()) {
                 // durable before a group begins by it
-                directory.diary.write(diary);
+                directory.metadata.write(metadata);
             }
-            if (empty && !diary.joins() && !inForce.equals(computed)) {
+            if (empty && !metadata.joins() && !inForce.equals(computed)) {
                 throw rejected("muster.data.dir: the directory was made for another cluster (" + inForce
                         + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
             }
             boolean witness = directory.choice.config().membership().witness();
             // a diary that is new beside a log was lost, or the first start broke off: it tells nothing of the state
-            if (!empty && diary.starts() > 0 && diary.witness() != witness) {
+            if (!empty && metadata.starts() > 0 && metadata.witness() != witness) {
                 throw rejected("muster.role: "
                         + (witness
                                 ? "a witness would throw away the state that this directory holds"
                                 : "this directory was kept by a witness, which has no state")
                         + ". Start with an empty one, and the members take this node in again");
             }
-            first.write(diary.joins() ? null : origin.founders(), diary.arrives());
+            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
             // without a log these are other data than those that anybody has met
-            NodeMetadata next = next(diary, empty, directory.choice.random());
-            directory.diary.write(next.ofWitness(witness));
-            Runnable letGo = closing(snapshots, directory.letGo);
+            NodeMetadata next = next(metadata, empty, directory.choice.random());
+            directory.metadata.write(next.ofWitness(witness));
+            Runnable release = closing(snapshots, directory.release);
             NodeStorage opened =
-                    new NodeStorage(letGo, device, log, inForce, directory.diary, snapshots, known.orElse(null));
+                    new NodeStorage(release, device, log, inForce, directory.metadata, snapshots, known.orElse(null));
             opened.demandWhole(groups, directory.choice.config().storage().retired());
             brought.ifPresent(apart -> noteElsewhere(device));
             return opened;
@@ -250,16 +250,16 @@ public record NodeStorage(
         if (empty && (founded || !first.snapshots().groups().isEmpty())) {
             // what it had acknowledged and whom it had voted for is lost with the log
             demandOthers(first.snapshots(), id, found);
-            return found.bereft();
+            return found.afterDataLoss();
         }
-        NodeMetadata diary = found;
+        NodeMetadata metadata = found;
         if (!empty && found.starts() == 0) {
             // it was lost: others would know these data by another number, and there may be none
-            diary = first.dataOfOnlyVoter(self)
+            metadata = first.dataOfOnlyVoter(self)
                     .map(data -> NodeMetadata.fresh(data, false))
                     .orElse(found);
         }
-        return diary.arrives() && first.name(self, diary.data()) ? diary.settled() : diary;
+        return metadata.arrives() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
     }
 
     /** Only once they are known to belong to the log: a storage that was named by mistake leaves no trace. */
@@ -301,16 +301,16 @@ public record NodeStorage(
     }
 
     /** A node that decides alone would go on from its last snapshot, and nobody could tell it what came after. */
-    private static void demandOthers(SnapshotStore snapshots, String id, NodeMetadata diary) {
+    private static void demandOthers(SnapshotStore snapshots, String id, NodeMetadata metadata) {
         long self = NodeKey.of(id);
         for (int group : snapshots.groups()) {
             for (SnapshotMark mark : snapshots.marks(group)) {
                 Membership then = Membership.decode(mark.members());
                 Membership.Member member = then.member(self);
                 // a diary that is new was lost as well
-                boolean meant = diary.starts() == 0
+                boolean meant = metadata.starts() == 0
                         || (member != null
-                                && diary.isMeant(group, MemberInfo.of(member).data()));
+                                && metadata.isMeant(group, MemberInfo.of(member).data()));
                 if (meant && then.electorate().decidedBy(voter -> voter == self)) {
                     throw rejected("muster.data.dir: the log is empty, but there is a snapshot of group " + group
                             + " at entry " + mark.last().index() + ", and no other voter has what came after it:"
@@ -397,6 +397,6 @@ public record NodeStorage(
     /** Lets go of everything, if the node could not be started. */
     public void close() {
         log.close();
-        letGo.run();
+        release.run();
     }
 }

@@ -53,12 +53,12 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     private final Path directory;
     private final Storage storage;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
 
-    public OfflineDataDirectory(Path directory, Storage storage, NodeEnvironment surroundings) {
+    public OfflineDataDirectory(Path directory, Storage storage, NodeEnvironment environment) {
         this.directory = directory;
         this.storage = storage;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     @Override
@@ -123,7 +123,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                     + " majority of it can come back, confirm it by the words \"" + wanted + "\"");
         }
         try {
-            return new ForcedRecovery(device, known, surroundings).goOn(storage, directory);
+            return new ForcedRecovery(device, known, environment).goOn(storage, directory);
         } catch (UncheckedIOException | LogFailedException e) {
             throw failed(
                     StorageException.Reason.FAILED, "the new cluster is not complete, make the call again: " + e, e);
@@ -185,8 +185,8 @@ public final class OfflineDataDirectory implements DataDirectory {
         LogIdentity known = IdentityFile.peek(device).orElse(null);
         LogStore log =
                 known == null ? null : storage.log(known.owner(), directory).orElse(null);
-        NodeMetadata diary = NodeMetadataFile.peek(device).orElse(null);
-        if (log == null && known != null && diary != null && LogOpener.lacksLog(device, known, diary)) {
+        NodeMetadata metadata = NodeMetadataFile.peek(device).orElse(null);
+        if (log == null && known != null && metadata != null && LogOpener.lacksLog(device, known, metadata)) {
             throw NodeStorage.rejected(directory + " belongs to a node whose application brings its log: name that"
                     + " storage, DataDirectory.at(directory, storage)");
         }
@@ -288,9 +288,9 @@ public final class OfflineDataDirectory implements DataDirectory {
                 device.forceDirectory(SNAPSHOTS);
             }
             // after an earlier repair the node still waits for its data
-            boolean astray =
-                    NodeMetadataFile.peek(device).map(NodeMetadata::astray).orElse(false);
-            return new Repair(findings, astray, aside);
+            boolean quarantined =
+                    NodeMetadataFile.peek(device).map(NodeMetadata::quarantined).orElse(false);
+            return new Repair(findings, quarantined, aside);
         } catch (IOException | UncheckedIOException | LogFailedException e) {
             throw failed(StorageException.Reason.FAILED, "the repair broke off, make it again: " + e, e);
         }
@@ -300,7 +300,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     private Path beginAnew(LogDevice device, boolean others) throws IOException {
         // a start that has failed may have begun a damaged one anew
         NodeMetadata known = NodeMetadataFile.peek(device)
-                .filter(found -> found.starts() > 0 || found.astray())
+                .filter(found -> found.starts() > 0 || found.quarantined())
                 .orElse(null);
         if (known == null && !others) {
             throw failed(
@@ -312,16 +312,16 @@ public final class OfflineDataDirectory implements DataDirectory {
                             + " the whole directory",
                     null);
         }
-        NodeMetadata diary =
-                known == null ? NodeMetadata.fresh(surroundings.random().nextLong() | 1, true) : known;
-        if (diary.met().isEmpty() && !diary.astray() && !others) {
+        NodeMetadata metadata =
+                known == null ? NodeMetadata.fresh(environment.random().nextLong() | 1, true) : known;
+        if (metadata.met().isEmpty() && !metadata.quarantined() && !others) {
             throw failed(
                     StorageException.Reason.CORRUPT,
                     "nothing was repaired: this node has never met another one that could give it its data again."
                             + " Restore a backup of the whole directory",
                     null);
         }
-        NodeMetadataFile.open(device, diary).write(diary.bereft());
+        NodeMetadataFile.open(device, metadata).write(metadata.afterDataLoss());
         Path aside = newAside();
         Optional<LogIdentity> identity = IdentityFile.peek(device);
         if (identity.isPresent()) {
@@ -331,7 +331,7 @@ public final class OfflineDataDirectory implements DataDirectory {
             }
             move(List.of(LOG, SNAPSHOTS), aside, device);
             // it names the cluster, so that the node finds it again whatever is configured
-            IdentityFile.renew(device, identity.get(), surroundings.random(), surroundings.clock());
+            IdentityFile.renew(device, identity.get(), environment.random(), environment.clock());
         } else {
             move(List.of(LOG, SNAPSHOTS, IdentityFile.NAME), aside, device);
         }
@@ -341,7 +341,7 @@ public final class OfflineDataDirectory implements DataDirectory {
     /** Whether something is left of a repair that has come to its end. */
     public boolean repairedBefore() {
         boolean begun = NodeMetadataFile.peek(new UntouchedDevice(directory))
-                .map(NodeMetadata::astray)
+                .map(NodeMetadata::quarantined)
                 .orElse(false);
         return !begun && Files.exists(directory.resolve(ASIDE + 1));
     }

@@ -35,7 +35,7 @@ public final class CommandCompatibility {
     /** Why this leader takes a command not yet, null if all can apply it. */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Supplier<byte[]> envelope) {
-        PeerAttributes all = node.acquaintances().introductions();
+        PeerAttributes all = node.peerAdmission().peerRegistry();
         if (!all.isMixed()) {
             return null;
         }

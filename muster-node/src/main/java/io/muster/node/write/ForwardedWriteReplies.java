@@ -24,14 +24,14 @@ public final class ForwardedWriteReplies {
 
     private final int group;
     private final NodePorts node;
-    private final MembershipCoordinator steward;
+    private final MembershipCoordinator coordinator;
     private final CommandCompatibility versions;
 
     public ForwardedWriteReplies(
-            int group, NodePorts node, MembershipCoordinator steward, CommandCompatibility versions) {
+            int group, NodePorts node, MembershipCoordinator coordinator, CommandCompatibility versions) {
         this.group = group;
         this.node = node;
-        this.steward = steward;
+        this.coordinator = coordinator;
         this.versions = versions;
     }
 
@@ -77,7 +77,7 @@ public final class ForwardedWriteReplies {
         if (propose.entryKind() != EntryKind.COMMAND.code()) {
             return false;
         }
-        MusterException full = steward.full(null, now);
+        MusterException full = coordinator.full(null, now);
         MusterException refusal =
                 full == null ? versions.refusal(null, () -> propose.payload().toArray()) : full;
         if (refusal != null) {

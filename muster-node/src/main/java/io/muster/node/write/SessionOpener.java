@@ -33,7 +33,7 @@ public final class SessionOpener {
     private final NodeSessions sessions;
     private final Duration timeout;
     private final LongSupplier committed;
-    private final NodeEnvironment surroundings;
+    private final NodeEnvironment environment;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     /**
@@ -44,12 +44,12 @@ public final class SessionOpener {
      *     that has gone
      */
     public SessionOpener(
-            int group, NodeSessions sessions, Duration timeout, LongSupplier committed, NodeEnvironment surroundings) {
+            int group, NodeSessions sessions, Duration timeout, LongSupplier committed, NodeEnvironment environment) {
         this.group = group;
         this.sessions = sessions;
         this.timeout = timeout;
         this.committed = committed;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     /** Whether a command may be sent; if not, its session is being opened. */
@@ -73,7 +73,7 @@ public final class SessionOpener {
         byte[] envelope = Envelope.open(session.id, Math.max(1, timeout.toMillis()), committed.getAsLong());
         WriteCall.Options options = new WriteCall.Options(
                 EntryKind.SESSION, envelope, new CommandId(session.id, 1), session, true, now + FOR_EVER, true, null);
-        return new WriteCall(group, options, new CallFuture<>(surroundings), null);
+        return new WriteCall(group, options, new CallFuture<>(environment), null);
     }
 
     /** The call has opened its session. */

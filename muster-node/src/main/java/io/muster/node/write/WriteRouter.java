@@ -47,7 +47,7 @@ public final class WriteRouter {
     private final int group;
     private final NodePorts node;
     private final ProposalBatcher proposals;
-    private final MembershipCoordinator steward;
+    private final MembershipCoordinator coordinator;
     private final SessionOpener sessions;
     private final CommandCompatibility versions;
     private final Duration election;
@@ -79,13 +79,13 @@ public final class WriteRouter {
             NodePorts node,
             ProposalBatcher proposals,
             SessionOpener sessions,
-            MembershipCoordinator steward,
+            MembershipCoordinator coordinator,
             CommandCompatibility versions,
             long seed) {
         this.group = group;
         this.node = node;
         this.proposals = proposals;
-        this.steward = steward;
+        this.coordinator = coordinator;
         this.sessions = sessions;
         this.versions = versions;
         this.tokens = seed;
@@ -131,7 +131,7 @@ public final class WriteRouter {
     }
 
     private void propose(WriteCall call, long now) {
-        MusterException full = call.kind == EntryKind.COMMAND ? steward.full(call.id, now) : null;
+        MusterException full = call.kind == EntryKind.COMMAND ? coordinator.full(call.id, now) : null;
         if (full == null && call.kind == EntryKind.COMMAND) {
             full = versions.refusal(call.id, () -> call.envelope);
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class JoiningTest extends WithCluster {
     private void startThree(int places) {
-        cluster = Cluster.of(directory, places).founders(3);
+        cluster = Cluster.of(directory, places).initialVoters(3);
         cluster.startFirst(3);
         cluster.leader().write("before");
     }
@@ -55,7 +55,7 @@ class JoiningTest extends WithCluster {
     /** As in Kubernetes, where all pods have one configuration: the book tells to set it once the cluster exists. */
     @Test
     void allMayHaveTheLineByWhichOthersJoin() {
-        cluster = Cluster.of(directory, 4).founders(3);
+        cluster = Cluster.of(directory, 4).initialVoters(3);
         cluster.startFirst(3);
         cluster.leader().write("before");
         cluster.with("muster.bootstrap.join", "true")
@@ -116,7 +116,7 @@ class JoiningTest extends WithCluster {
 
     @Test
     void aDeadVoterGoesOnlyWhenAnotherOneHasTakenItsPlace() {
-        cluster = Cluster.of(directory, 4).founders(3).with("muster.autopilot.dead-after", "1s");
+        cluster = Cluster.of(directory, 4).initialVoters(3).with("muster.autopilot.dead-after", "1s");
         cluster.startFirst(3);
         Cluster.Member leader = cluster.leader();
         leader.write("before");
@@ -134,7 +134,7 @@ class JoiningTest extends WithCluster {
     @Test
     void aNodeJoinsAClusterWhoseLogBeginsBehindASnapshot() {
         cluster = Cluster.of(directory, 4)
-                .founders(3)
+                .initialVoters(3)
                 .with("muster.snapshot.entries", "40")
                 .with("muster.compaction.retain-entries", "5");
         cluster.startFirst(3);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A node that has founded its cluster alone knows of nobody whom it could ask. */
 class SingleInitialVoterTest extends WithCluster {
     private void grow() {
-        cluster = Cluster.of(directory, 3).founders(1);
+        cluster = Cluster.of(directory, 3).initialVoters(1);
         cluster.start(0);
         cluster.get(0).write("one");
         cluster.start(1);
@@ -55,7 +55,7 @@ class SingleInitialVoterTest extends WithCluster {
 
     @Test
     void withACopyFromItsTimeAloneItDoesNotGoOnBesideTheOthers() {
-        cluster = Cluster.of(directory, 3).founders(1);
+        cluster = Cluster.of(directory, 3).initialVoters(1);
         cluster.start(0).write("zero");
         cluster.stop(0);
         Directories.copy(cluster.data(0), directory.resolve("backup"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who answers a call that comes while its group ends. */
 class GroupLifetimeTest {
-    private final GroupLifetime tenure = new GroupLifetime("tenant");
+    private final GroupLifetime lifetime = new GroupLifetime("tenant");
 
     private static WriteCall call() {
         CommandId id = new CommandId(2, 3);
@@ -24,10 +24,10 @@ class GroupLifetimeTest {
     @Test
     void aCallThatTheLoopWillNeverSeeIsAnsweredAtOnce() {
         WriteCall call = call();
-        tenure.answer(call);
+        lifetime.answer(call);
         assertFalse(call.settled());
-        tenure.end();
-        tenure.answer(call);
+        lifetime.end();
+        lifetime.answer(call);
         assertTrue(call.settled());
     }
 
@@ -36,8 +36,8 @@ class GroupLifetimeTest {
     void aCallThatTheLoopHasTakenIsLeftToIt() {
         WriteCall call = call();
         call.order = 1;
-        tenure.end();
-        tenure.answer(call);
+        lifetime.end();
+        lifetime.answer(call);
         assertFalse(call.settled());
     }
 

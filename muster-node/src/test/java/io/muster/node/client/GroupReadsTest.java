@@ -41,26 +41,26 @@ import org.junit.jupiter.api.Test;
 class GroupReadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final PlainGroupContext wiring = new PlainGroupContext(new ElectionTiming(10, 100, 50), null);
-    private final GroupContext group = wiring.wiring(1);
-    private final ReadLeases proofs = new ReadLeases();
+    private final PlainGroupContext groupContext = new PlainGroupContext(new ElectionTiming(10, 100, 50), null);
+    private final GroupContext group = groupContext.groupContext(1);
+    private final ReadLeases readLeases = new ReadLeases();
     private final Mailbox<Request> requests = new Mailbox<>(Request.class, 100, new Bell());
     private final MusterConfig.Limits limits = group.node().config().limits();
-    private final CallLimiter door = new CallLimiter(limits, wiring);
-    private final GroupReads reads = new GroupReads(group, proofs, door, requests, () -> null);
+    private final CallLimiter door = new CallLimiter(limits, groupContext);
+    private final GroupReads reads = new GroupReads(group, readLeases, door, requests, () -> null);
     private final List<ReadCall.Need> asked = new ArrayList<>();
     /** What the loop does about each question, in turn. */
     private final Deque<Runnable> before = new ArrayDeque<>();
 
     @BeforeEach
     void answerEveryQuestion() {
-        wiring.meanwhile = () -> requests.drain(request -> {
+        groupContext.meanwhile = () -> requests.drain(request -> {
             ReadCall call = (ReadCall) request;
             asked.add(call.need);
             if (!before.isEmpty()) {
                 before.removeFirst().run();
             }
-            if (call.deadline - wiring.now <= 0) {
+            if (call.deadline - groupContext.now <= 0) {
                 call.mayRun.settleFailure(new ReadTimeoutException("planted"));
             } else {
                 call.mayRun.settle(true);
@@ -69,14 +69,14 @@ class GroupReadsTest {
     }
 
     private void apply(long index) {
-        while (wiring.state.applied() < index) {
-            wiring.state.apply(
-                    List.of(new Entry(wiring.state.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY)), () -> {});
+        while (groupContext.state.applied() < index) {
+            groupContext.state.apply(
+                    List.of(new Entry(groupContext.state.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY)), () -> {});
         }
     }
 
     private long read(ReadOptions options) {
-        return reads.read(options, GroupReads.NO_SESSION, wiring.state::applied);
+        return reads.read(options, GroupReads.NO_SESSION, groupContext.state::applied);
     }
 
     private long metric(String name) {
@@ -84,7 +84,7 @@ class GroupReadsTest {
     }
 
     private void lease(long untilMillis, long index) {
-        proofs.lease(new ReadLeases.Lease(untilMillis * MILLI, untilMillis * MILLI / 2, index));
+        readLeases.lease(new ReadLeases.Lease(untilMillis * MILLI, untilMillis * MILLI / 2, index));
     }
 
     @Test
@@ -102,7 +102,7 @@ class GroupReadsTest {
     void withoutALeaseTheQuorumDecides() {
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
         lease(200, 0);
-        wiring.now = 200 * MILLI;
+        groupContext.now = 200 * MILLI;
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
         assertEquals(List.of(ReadCall.Need.LEADER, ReadCall.Need.LEADER), asked);
         assertEquals(2, metric("muster_read_lease_fallback_total"));
@@ -114,9 +114,9 @@ class GroupReadsTest {
         lease(200, 0);
         List<Long> times = new ArrayList<>();
         reads.read(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
-            times.add(wiring.now);
+            times.add(groupContext.now);
             // the thread sleeps, and another leader may have committed something meanwhile
-            wiring.now = Math.max(wiring.now, 200 * MILLI);
+            groupContext.now = Math.max(groupContext.now, 200 * MILLI);
             return 0;
         });
         assertEquals(List.of(0L, 200 * MILLI), times);
@@ -135,14 +135,14 @@ class GroupReadsTest {
     @Test
     void aLeaseIsRenewedOnceByThoseWhoReadInItsSecondHalf() {
         lease(200, 0);
-        wiring.now = 99 * MILLI;
+        groupContext.now = 99 * MILLI;
         read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
         assertTrue(requests.isEmpty());
-        wiring.now = 101 * MILLI;
+        groupContext.now = 101 * MILLI;
         for (int i = 0; i < 10; i++) {
             read(ReadOptions.of(Consistency.LEASE, TIMEOUT));
         }
-        wiring.meanwhile.run();
+        groupContext.meanwhile.run();
         assertEquals(List.of(ReadCall.Need.LEADER), asked);
     }
 
@@ -150,28 +150,28 @@ class GroupReadsTest {
     @Tag("RD6")
     void aSessionIsNotServedBeforeAQuorumWasHeardOf() {
         apply(7);
-        before.add(() -> proofs.levelWith(wiring.now));
-        assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, wiring.state::applied));
+        before.add(() -> readLeases.levelWith(groupContext.now));
+        assertEquals(7L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied));
         assertEquals(List.of(ReadCall.Need.QUORUM), asked);
-        reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, wiring.state::applied);
+        reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 7, groupContext.state::applied);
         assertEquals(1, asked.size(), "once is enough");
     }
 
     @Test
     void aSessionWaitsForWhatItHasSeenAndNoLonger() {
-        proofs.levelWith(0);
+        readLeases.levelWith(0);
         apply(7);
         before.add(() -> apply(9));
-        assertEquals(9L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 9, wiring.state::applied));
-        before.add(() -> wiring.now = 2 * TIMEOUT.toNanos());
+        assertEquals(9L, reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 9, groupContext.state::applied));
+        before.add(() -> groupContext.now = 2 * TIMEOUT.toNanos());
         StaleReadException stale = assertThrows(
                 StaleReadException.class,
-                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10, wiring.state::applied));
+                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10, groupContext.state::applied));
         assertEquals(10, stale.index());
         assertEquals(List.of(ReadCall.Need.SEEN, ReadCall.Need.SEEN), asked);
         SessionTokenException madeUp = assertThrows(
                 SessionTokenException.class,
-                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10_000, wiring.state::applied));
+                () -> reads.read(ReadOptions.of(Consistency.SESSION, TIMEOUT), 10_000, groupContext.state::applied));
         assertTrue(madeUp.getMessage().contains("position 10000"));
         assertThrows(IllegalArgumentException.class, () -> read(ReadOptions.of(Consistency.SESSION, TIMEOUT)));
     }
@@ -179,30 +179,30 @@ class GroupReadsTest {
     @Test
     void aBoundedReadAsksOnlyIfNothingYoungEnoughIsKnown() {
         ReadOptions options = ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT);
-        before.add(() -> proofs.levelWith(wiring.now));
+        before.add(() -> readLeases.levelWith(groupContext.now));
         read(options);
-        wiring.now = 49 * MILLI;
+        groupContext.now = 49 * MILLI;
         read(options);
         assertEquals(List.of(ReadCall.Need.QUORUM), asked);
         assertTrue(requests.isEmpty());
-        wiring.now = 51 * MILLI;
+        groupContext.now = 51 * MILLI;
         read(options);
         assertFalse(requests.isEmpty(), "whoever reads next need not wait");
-        wiring.now = 100 * MILLI;
-        before.add(() -> proofs.levelWith(wiring.now));
+        groupContext.now = 100 * MILLI;
+        before.add(() -> readLeases.levelWith(groupContext.now));
         read(options);
         assertEquals(3, asked.size());
     }
 
     @Test
     void aBoundedReadThatFindsNothingYoungSaysHowOldTheStateIs() {
-        proofs.levelWith(0);
-        wiring.now = 300 * MILLI;
+        readLeases.levelWith(0);
+        groupContext.now = 300 * MILLI;
         for (int i = 0; i < 3; i++) {
             // each answer takes longer than the bound
             before.add(() -> {
-                proofs.levelWith(wiring.now);
-                wiring.now += 400 * MILLI;
+                readLeases.levelWith(groupContext.now);
+                groupContext.now += 400 * MILLI;
             });
         }
         StaleReadException stale = assertThrows(
@@ -213,7 +213,7 @@ class GroupReadsTest {
 
     @Test
     void aReadWithoutAQuorumIsStaleForThoseWhoGaveABound() {
-        wiring.meanwhile = () -> requests.drain(
+        groupContext.meanwhile = () -> requests.drain(
                 request -> ((ReadCall) request).mayRun.settleFailure(new NoQuorumException("planted", TIMEOUT, null)));
         StaleReadException stale = assertThrows(
                 StaleReadException.class, () -> read(ReadOptions.bounded(Duration.ofMillis(100), TIMEOUT)));
@@ -227,12 +227,12 @@ class GroupReadsTest {
         lease(200, 0);
         List<Long> times = new ArrayList<>();
         var answer = reads.readLater(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
-            times.add(wiring.now);
-            wiring.now = Math.max(wiring.now, 200 * MILLI);
+            times.add(groupContext.now);
+            groupContext.now = Math.max(groupContext.now, 200 * MILLI);
             return "x";
         });
         assertFalse(answer.isDone(), "its lease has ended");
-        wiring.meanwhile.run();
+        groupContext.meanwhile.run();
         assertEquals("x", answer.join());
         assertEquals(2, times.size());
         assertEquals(0, door.calls());
@@ -242,11 +242,11 @@ class GroupReadsTest {
     void waitingForAnIndexEndsWhenItIsApplied() {
         before.add(() -> apply(4));
         var there = reads.whenApplied(4, TIMEOUT);
-        wiring.meanwhile.run();
+        groupContext.meanwhile.run();
         assertEquals(4, there.join());
         var never = reads.whenApplied(9, TIMEOUT);
-        wiring.now = 2 * TIMEOUT.toNanos();
-        wiring.meanwhile.run();
+        groupContext.now = 2 * TIMEOUT.toNanos();
+        groupContext.meanwhile.run();
         MusterException late = assertInstanceOf(
                 MusterException.class,
                 assertThrows(CompletionException.class, never::join).getCause());

@@ -72,11 +72,11 @@ class CreatedGroupsTest extends WithCluster {
         }
     }
 
-    private void start(int nodes, int founders) {
-        cluster = Cluster.of(directory, nodes).founders(founders);
+    private void start(int nodes, int initialVoters) {
+        cluster = Cluster.of(directory, nodes).initialVoters(initialVoters);
         cluster.kinds =
                 Map.of("sum", () -> TypedStateMachine.of(new Sum()), "last", () -> TypedStateMachine.of(new Last()));
-        cluster.startFirst(founders);
+        cluster.startFirst(initialVoters);
     }
 
     private Group create(int by) {
@@ -423,7 +423,7 @@ class CreatedGroupsTest extends WithCluster {
         Directories.wipe(cluster.data(1));
         Directories.wipe(cluster.data(2));
         DataDirectory.at(cluster.data(0)).unsafeNewCluster(ForcedRecoveryTest.YES);
-        cluster.founders(1);
+        cluster.initialVoters(1);
         cluster.startFirst(3);
         for (int i = 0; i < 3; i++) {
             assertEquals(5, read(on(i)));

@@ -31,23 +31,23 @@ import org.junit.jupiter.api.Test;
 class GroupCatalogTest {
     private static final String NAME = "tenant";
 
-    private final GroupCatalog catalogue = new GroupCatalog();
+    private final GroupCatalog catalog = new GroupCatalog();
     private Membership members = Membership.ofVoters(1, 2, 3);
 
     GroupCatalogTest() {
-        catalogue.begin(() -> members.encode());
+        catalog.begin(() -> members.encode());
     }
 
     private Answer create(String kind) {
-        return order(new Create(NAME, kind, 2, catalogue.ended(), Map.of()));
+        return order(new Create(NAME, kind, 2, catalog.ended(), Map.of()));
     }
 
     private Answer order(Order order) {
-        return catalogue.apply(order);
+        return catalog.apply(order);
     }
 
     private int listed() {
-        return Objects.requireNonNull(catalogue.groups().get(NAME)).id();
+        return Objects.requireNonNull(catalog.groups().get(NAME)).id();
     }
 
     private void leftAfter(long term, long index, int id, long node, long... voters) {
@@ -74,7 +74,7 @@ class GroupCatalogTest {
         left(id, 2);
         assertEquals(Verdict.ENDING, create("a").verdict());
         left(id, 3);
-        assertEquals(Set.of(), catalogue.groups().keySet());
+        assertEquals(Set.of(), catalog.groups().keySet());
         assertEquals(Verdict.DONE, create("a").verdict());
     }
 
@@ -92,28 +92,28 @@ class GroupCatalogTest {
     /** Whoever gave up at his deadline does not know whether his order is still under way. */
     @Test
     void ordersThatComeLateChangeNothing() {
-        Order creation = new Create(NAME, "a", 2, catalogue.ended(), Map.of());
+        Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         int id = order(creation).id();
         order(new Delete(NAME, id));
         left(id, 1, 2);
         assertEquals(Verdict.CHANGED, order(creation).verdict());
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
         int next = create("a").id();
         order(new Delete(NAME, id));
         left(id, 1, 2, 3);
         assertEquals(next, listed());
-        assertFalse(Objects.requireNonNull(catalogue.groups().get(NAME)).deleted());
+        assertFalse(Objects.requireNonNull(catalog.groups().get(NAME)).deleted());
     }
 
     /** Seed 6720: the order was still under way when somebody found nothing to delete. */
     @Test
     void whoeverDeletesWhatIsNotThereYetPreventsIt() {
-        Order creation = new Create(NAME, "a", 2, catalogue.ended(), Map.of());
+        Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());
         assertEquals(0, order(new Delete(NAME, 0)).id());
         assertEquals(Verdict.CHANGED, order(creation).verdict());
         int id = create("a").id();
         assertEquals(id, order(new Delete(NAME, 0)).id(), "it came first, and is to be deleted by its id");
-        assertFalse(Objects.requireNonNull(catalogue.groups().get(NAME)).deleted());
+        assertFalse(Objects.requireNonNull(catalog.groups().get(NAME)).deleted());
     }
 
     /** Node 4 has taken the place of node 3 in the catalogue, and the group may not have heard of it. */
@@ -126,7 +126,7 @@ class GroupCatalogTest {
         left(id, 2);
         assertEquals(id, listed(), "1 and 3 could still decide");
         left(id, 1);
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
     }
 
     /** Seed 1003121: of two voters one was lost for good, and alone it can decide nothing. */
@@ -135,7 +135,7 @@ class GroupCatalogTest {
         int id = create("a").id();
         order(new Delete(NAME, id));
         leftAfter(2, 9, id, 3, 1, 3);
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
     }
 
     @Test
@@ -146,7 +146,7 @@ class GroupCatalogTest {
         leftAfter(1, 1, id, 2, 1, 2, 3);
         assertEquals(id, listed(), "4 and 5 could still decide");
         leftAfter(2, 9, id, 5, 1, 4, 5);
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
     }
 
     /** Node 1 led until 2 was elected, and had begun a change that nobody else knows. */
@@ -160,7 +160,7 @@ class GroupCatalogTest {
         leftAfter(5, 13, id, 3, 2, 3, 5, 6, 7);
         assertEquals(id, listed(), "5, 6 and 7 could still decide");
         leftAfter(5, 13, id, 5, 2, 3, 5, 6, 7);
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
     }
 
     @Test
@@ -171,7 +171,7 @@ class GroupCatalogTest {
         left(id, 1, 7);
         assertEquals(id, listed());
         left(id, 8);
-        assertFalse(catalogue.groups().containsKey(NAME));
+        assertFalse(catalog.groups().containsKey(NAME));
     }
 
     @Test
@@ -180,10 +180,10 @@ class GroupCatalogTest {
         Answer other = create("b");
         assertEquals(Verdict.OTHER_KIND, other.verdict());
         assertEquals("a", other.kind());
-        order(new Create("second", "a", 2, catalogue.ended(), Map.of()));
+        order(new Create("second", "a", 2, catalog.ended(), Map.of()));
         assertEquals(
                 Verdict.TOO_MANY,
-                order(new Create("third", "a", 2, catalogue.ended(), Map.of())).verdict());
+                order(new Create("third", "a", 2, catalog.ended(), Map.of())).verdict());
     }
 
     @Test
@@ -192,7 +192,7 @@ class GroupCatalogTest {
         order(new Delete(NAME, id));
         left(id, 1);
         ByteArrayOutputStream saved = new ByteArrayOutputStream();
-        TypedStateMachine.of(catalogue).save(saved);
+        TypedStateMachine.of(catalog).save(saved);
         GroupCatalog other = new GroupCatalog();
         other.begin(() -> members.encode());
         long before = other.version();
@@ -209,8 +209,8 @@ class GroupCatalogTest {
     void whoeverIsKnownElsewhereIsNamedInTheFirstEntry() {
         members = InitialVoters.of(List.of("n1", "n2")).membership();
         order(new Create(NAME, "a", 2, 0, Map.of(NodeKey.of("n2"), 7L)));
-        Membership first = Membership.decode(Payload.wrap(
-                Objects.requireNonNull(catalogue.groups().get(NAME)).members()));
+        Membership first = Membership.decode(
+                Payload.wrap(Objects.requireNonNull(catalog.groups().get(NAME)).members()));
         assertEquals(
                 0,
                 MemberInfo.of(Objects.requireNonNull(first.member(NodeKey.of("n1"))))

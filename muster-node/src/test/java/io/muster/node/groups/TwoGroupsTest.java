@@ -26,7 +26,7 @@ class TwoGroupsTest extends WithCluster {
 
     @BeforeEach
     void start() {
-        cluster = Cluster.of(directory, 4).founders(3).twoGroups();
+        cluster = Cluster.of(directory, 4).initialVoters(3).twoGroups();
         cluster.startFirst(3);
         cluster.leader();
         // two leaders, so that each has to do its part

@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Test;
 
 class NodeLoopTest {
     private final List<Input> steps = new ArrayList<>();
-    private final PlainGroupContext wiring =
+    private final PlainGroupContext groupContext =
             new PlainGroupContext(new ElectionTiming(10, 100, 50, 26, 20), new Steps());
     private final Sleepy transport = new Sleepy();
     private final TickClock clock =
-            new TickClock(0, wiring.wiring(1).node().config().timing());
+            new TickClock(0, groupContext.groupContext(1).node().config().timing());
     private final NodeLoop loop = new NodeLoop(transport, clock, new Nobody(), 10);
 
     /** Takes its time, and brings a message that was sent a moment before it returns. */
@@ -45,7 +45,7 @@ class NodeLoopTest {
         @Override
         public void poll(long timeoutNanos, Receiver receiver) {
             if (sleeps > 0) {
-                wiring.now += sleeps;
+                groupContext.now += sleeps;
                 sleeps = 0;
                 receiver.onMessage(new Message.Heartbeat(1, 2, 1, 1, 1, 0, 0, true, false));
             }
@@ -120,7 +120,7 @@ class NodeLoopTest {
 
     /** One turn, as the thread of the loop takes it. */
     private void turn() {
-        long now = wiring.now;
+        long now = groupContext.now;
         if (loop.doWork(now) == 0) {
             loop.idle(now);
         }
@@ -129,9 +129,9 @@ class NodeLoopTest {
     /** An entry for a group that the log has forgotten would stop the whole node. */
     @Test
     void aMotionThatComesAfterTheEndOfItsGroupIsRefused() {
-        GroupContext group = wiring.wiring(1);
+        GroupContext group = groupContext.groupContext(1);
         GroupDriver driver = new GroupDriver(group, loop);
-        group.tenure().end();
+        group.lifetime().end();
         List<@Nullable MusterException> answers = new ArrayList<>();
         driver.ask(AdminRequest.members(List.of(MemberChange.addLearner("n2", "n2:9993"))), answers::add);
         assertInstanceOf(GroupException.class, answers.getFirst());
@@ -140,7 +140,7 @@ class NodeLoopTest {
     @Test
     @Tag("RD4")
     void aMessageIsNeverTakenForOlderThanItIs() {
-        loop.add(new GroupDriver(wiring.wiring(1, 2, 3), loop));
+        loop.add(new GroupDriver(groupContext.groupContext(1, 2, 3), loop));
         turn();
         // the thread sleeps for ten seconds between a look at the clock and the socket: a voter that took the heartbeat
         // for ten seconds old would not feel bound by it
@@ -154,6 +154,6 @@ class NodeLoopTest {
                 .map(Input.Tick.class::cast)
                 .reduce((one, next) -> next)
                 .orElseThrow();
-        assertEquals(clock.tickAt(wiring.now), last.now());
+        assertEquals(clock.tickAt(groupContext.now), last.now());
     }
 }

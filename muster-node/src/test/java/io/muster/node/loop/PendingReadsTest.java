@@ -33,9 +33,9 @@ class PendingReadsTest {
     private final List<Long> asked = new ArrayList<>();
     private final List<Long> admitted = new ArrayList<>();
     private final List<Boolean> byLease = new ArrayList<>();
-    private final ReadLeases proofs = new ReadLeases();
-    private final PendingReads gate =
-            new PendingReads(new PlainPorts(false), SEED, input -> ask((Input.ReadAsked) input), admitted::add, proofs);
+    private final ReadLeases readLeases = new ReadLeases();
+    private final PendingReads gate = new PendingReads(
+            new PlainPorts(false), SEED, input -> ask((Input.ReadAsked) input), admitted::add, readLeases);
 
     private void ask(Input.ReadAsked question) {
         asked.add(question.read());
@@ -221,14 +221,14 @@ class PendingReadsTest {
     @Test
     @Tag("RD6")
     void theStateIsLevelWithTheQuorumFromTheTimeOfTheQuestionOn() {
-        assertFalse(proofs.known());
+        assertFalse(readLeases.known());
         arrive();
         gate.turn(1_000);
         gate.answered(asked.get(0), 7, 5);
-        assertFalse(proofs.known(), "not before index 7 is applied");
+        assertFalse(readLeases.known(), "not before index 7 is applied");
         gate.applied(7);
-        assertTrue(proofs.known());
-        assertEquals(1_000, proofs.levelAt());
+        assertTrue(readLeases.known());
+        assertEquals(1_000, readLeases.levelAt());
     }
 
     @Test

@@ -21,7 +21,7 @@ class IdentityFenceTest extends AdmissionFixture {
         assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 9), false));
         assertTrue(door.isBehind(N2));
 
-        IdentityFence ended = recognition(1);
+        IdentityFence ended = fence(1);
         IdentityFence led = new IdentityFence(2, N1, door, () -> naming(6));
         for (Message asked : List.of(
                 new Message.ReadIndex(2, N2, N1, 1, 1), new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {

@@ -64,9 +64,9 @@ class LeaderPriorityTest {
     }
 
     /** Election timeouts until somebody is to take over, and who; looked at ten times in each. */
-    private Map.Entry<Long, Long> first(LeaderPriority precedence, Status seen, int atMost) {
+    private Map.Entry<Long, Long> first(LeaderPriority leaderPriority, Status seen, int atMost) {
         for (long step = 0; step <= 10L * atMost; step++) {
-            long due = precedence.due(seen, now);
+            long due = leaderPriority.due(seen, now);
             now += ELECTION / 10;
             if (due != 0) {
                 return Map.entry(due, step / 10);
@@ -96,48 +96,49 @@ class LeaderPriorityTest {
     @Test
     void whoIsFarBehindOrOutOfContactHasToWait() {
         eager.putAll(Map.of(N2, 2 + 8, N3, 2 + 7));
-        LeaderPriority precedence = of("normal", "0");
-        assertEquals(N3, first(precedence, leading(1, 1_000, 9_000), 20).getKey());
+        LeaderPriority leaderPriority = of("normal", "0");
+        assertEquals(N3, first(leaderPriority, leading(1, 1_000, 9_000), 20).getKey());
         eager.remove(N3);
-        assertEquals(0L, first(precedence, leading(1, 1_000, 9_000), 100).getKey());
+        assertEquals(0L, first(leaderPriority, leading(1, 1_000, 9_000), 100).getKey());
     }
 
     /** Its disk is full, say, and nobody writes much: it is never far behind, and never level. */
     @Test
     void whoDoesNotStoreWhatIsWrittenDoesNotTakeOver() {
         eager.put(N2, 2 + 8);
-        LeaderPriority precedence = of("normal", "0");
+        LeaderPriority leaderPriority = of("normal", "0");
         for (int look = 0; look < 50; look++) {
-            assertEquals(0, precedence.due(leading(1, 9_000 + look, 9_000, 0), now));
+            assertEquals(0, leaderPriority.due(leading(1, 9_000 + look, 9_000, 0), now));
             now += ELECTION;
         }
         for (int look = 1; look < LeaderPriority.LOOKS; look++) {
-            assertEquals(0, precedence.due(leading(1, 9_100 + look, 9_099 + look, 0), now), "one is on its way");
+            assertEquals(0, leaderPriority.due(leading(1, 9_100 + look, 9_099 + look, 0), now), "one is on its way");
             now += ELECTION;
         }
-        assertEquals(N2, precedence.due(leading(1, 9_200, 9_150, 0), now));
+        assertEquals(N2, leaderPriority.due(leading(1, 9_200, 9_150, 0), now));
     }
 
     @Test
     void aFormerLeadershipDoesNotCount() {
         eager.put(N2, 2 + 1);
-        LeaderPriority precedence = of("normal", "0");
-        assertEquals(0L, first(precedence, leading(1, 9_000, 9_000), 3).getKey());
-        assertEquals(Map.entry(N2, 4L), first(precedence, leading(3, 9_000, 9_000), 20));
+        LeaderPriority leaderPriority = of("normal", "0");
+        assertEquals(0L, first(leaderPriority, leading(1, 9_000, 9_000), 3).getKey());
+        assertEquals(Map.entry(N2, 4L), first(leaderPriority, leading(3, 9_000, 9_000), 20));
     }
 
     @Test
     void whoNeverLeadsForLongGetsItEverMoreRarelyUntilThatIsForgotten() {
         eager.put(N2, 2 + 1);
-        LeaderPriority precedence = of("normal", "0");
+        LeaderPriority leaderPriority = of("normal", "0");
         long wait = 0;
         for (int term = 1; term < 12; term++) {
-            long next = first(precedence, leading(term, 9_000, 9_000), 10_000).getValue();
+            long next =
+                    first(leaderPriority, leading(term, 9_000, 9_000), 10_000).getValue();
             assertTrue(next >= Math.min(2 * wait, LeaderPriority.LOOKS_MAX - 1), next + " after " + wait);
             wait = next;
         }
         assertEquals(LeaderPriority.LOOKS_MAX - 1, wait);
         now += Duration.ofHours(2).toNanos();
-        assertEquals(Map.entry(N2, 4L), first(precedence, leading(99, 9_000, 9_000), 20));
+        assertEquals(Map.entry(N2, 4L), first(leaderPriority, leading(99, 9_000, 9_000), 20));
     }
 }

@@ -30,20 +30,20 @@ class OnlyVoterTest extends AdmissionFixture {
         try (LogLines log = new LogLines()) {
             door.asked(member);
             door.asked(member);
-            assertFalse(door.astray(), "it may have a wrong address, and belong to another cluster");
+            assertFalse(door.quarantined(), "it may have a wrong address, and belong to another cluster");
             assertEquals(1, log.with("there are two clusters now").size(), "but somebody has to look");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
         door.asked(n2(5, 3, 100, Wish.VOTER, 0));
-        assertFalse(door.astray(), "it is about to join");
+        assertFalse(door.quarantined(), "it is about to join");
         door.asked(member);
-        assertTrue(door.astray());
-        assertTrue(String.valueOf(door.complaint()).contains("empty muster.data.dir"));
-        assertEquals(new Input.Disowned(true), recognition(1).takeDisowned());
+        assertTrue(door.quarantined());
+        assertTrue(String.valueOf(door.rejectionReason()).contains("empty muster.data.dir"));
+        assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         door.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
-        assertTrue(door.astray(), "it knows these very data, and they have forgotten it");
+        assertTrue(door.quarantined(), "it knows these very data, and they have forgotten it");
     }
 
     private void standsAloneWithoutAName(NodeMetadata own, boolean disowned) {
@@ -51,7 +51,7 @@ class OnlyVoterTest extends AdmissionFixture {
         file.write(own);
         open(file);
         status = status(InitialVoters.of(List.of("n1")).membership(), 1, 1);
-        assertEquals(disowned ? new Input.Disowned(true) : null, recognition(1).takeDisowned());
+        assertEquals(disowned ? new Input.Disowned(true) : null, fence(1).takeDisowned());
     }
 
     /** Seed 4031639: n1 had the only vote once, was removed, and reads the log again from the start. */
@@ -60,7 +60,7 @@ class OnlyVoterTest extends AdmissionFixture {
         standsAloneWithoutAName(NodeMetadata.fresh(7, false), false);
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).renewed(8), true);
         standsAloneWithoutAName(NodeMetadata.fresh(7, true), true);
-        IdentityFence group = recognition(1);
+        IdentityFence group = fence(1);
         assertEquals(new Input.Disowned(true), group.takeDisowned());
         assertNull(group.takeDisowned(), "told once");
         assertFalse(group.says(new Message.Vote(1, N1, N2, 5, true, 1, new EntryId(8, 4), false)));
@@ -68,6 +68,6 @@ class OnlyVoterTest extends AdmissionFixture {
         assertEquals(new Input.Disowned(false), group.takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, true).settled(), false);
-        assertEquals(new Input.Disowned(true), recognition(-5).takeDisowned(), "nobody knows when this one began");
+        assertEquals(new Input.Disowned(true), fence(-5).takeDisowned(), "nobody knows when this one began");
     }
 }

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AddressBookTest {
-    private final KnownMembers roster = new KnownMembers();
+    private final KnownMembers knownMembers = new KnownMembers();
     private final AddressBook book = new AddressBook(
-            roster,
+            knownMembers,
             MusterConfig.read(
                             Map.of(
                                     "muster.preset",
@@ -44,7 +44,7 @@ class AddressBookTest {
     }
 
     private void members(Membership next) {
-        roster.follow(List.of(next));
+        knownMembers.follow(List.of(next));
         book.follow(now + 100);
     }
 

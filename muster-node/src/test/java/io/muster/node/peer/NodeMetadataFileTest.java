@@ -47,9 +47,9 @@ class NodeMetadataFileTest {
                 false,
                 Map.of(5L, new NodeMetadata.Met(1, 2, 3), 6L, new NodeMetadata.Met(-1, Long.MAX_VALUE, -3)));
         open().write(full);
-        assertEquals(full, open().diary());
-        open().write(full.takenIn(77).settled());
-        assertEquals(full.takenIn(77).settled(), open().diary());
+        assertEquals(full, open().metadata());
+        open().write(full.readmitted(77).settled());
+        assertEquals(full.readmitted(77).settled(), open().metadata());
         assertTrue(open().keeps());
     }
 
@@ -61,7 +61,7 @@ class NodeMetadataFileTest {
         }
         assertEquals(NodeMetadata.LIVES_MAX, full.lives().size());
         open().write(full);
-        assertEquals(full, open().diary());
+        assertEquals(full, open().metadata());
     }
 
     @Test
@@ -70,10 +70,10 @@ class NodeMetadataFileTest {
         file.write(FRESH.started(1));
         file.write(FRESH.started(1).started(2));
         damage(0);
-        assertEquals(FRESH.started(1), open().diary());
+        assertEquals(FRESH.started(1), open().metadata());
         damage(1);
-        assertEquals(FRESH, open().diary());
-        assertEquals(FRESH, open().diary(), "and that one is whole again");
+        assertEquals(FRESH, open().metadata());
+        assertEquals(FRESH, open().metadata(), "and that one is whole again");
     }
 
     /** Seeds 6239299 and 6264140: peers had met a start that the diary then forgot, and took it for an old copy. */
@@ -92,9 +92,9 @@ class NodeMetadataFileTest {
             NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);
             disk.crashAfter(seed % 4);
             assertThrows(CrashDevice.Crash.class, () -> LongStream.range(2, 9)
-                    .forEach(life -> second.write(second.diary().started(life))));
+                    .forEach(life -> second.write(second.metadata().started(life))));
             disk.restart(new SplittableRandom(seed), 4);
-            assertTrue(NodeMetadataFile.open(disk, FRESH).diary().lives().contains(1L), "seed " + seed);
+            assertTrue(NodeMetadataFile.open(disk, FRESH).metadata().lives().contains(1L), "seed " + seed);
         }
     }
 
@@ -106,7 +106,7 @@ class NodeMetadataFileTest {
         disk.failWith((op, name) -> {});
         NodeMetadataFile.open(disk, FRESH).write(FRESH.started(1));
         disk.restart(new SplittableRandom(1), 0);
-        assertEquals(FRESH.started(1), NodeMetadataFile.open(disk, FRESH).diary());
+        assertEquals(FRESH.started(1), NodeMetadataFile.open(disk, FRESH).metadata());
     }
 
     @Test
@@ -117,9 +117,9 @@ class NodeMetadataFileTest {
         disk.failAt(CrashDevice.Op.FORCE);
         assertThrows(LogFailedException.class, () -> first.write(FRESH.started(1)));
         disk.failWith((op, name) -> {});
-        NodeMetadata found = NodeMetadataFile.open(disk, FRESH).diary();
+        NodeMetadata found = NodeMetadataFile.open(disk, FRESH).metadata();
         disk.restart(new SplittableRandom(1), 0);
-        assertEquals(found, NodeMetadataFile.open(disk, FRESH).diary());
+        assertEquals(found, NodeMetadataFile.open(disk, FRESH).metadata());
     }
 
     /** Seed 10001162: a full disk had left the beginning of a file, and each start failed at its end. */
@@ -130,7 +130,7 @@ class NodeMetadataFileTest {
         try (FileChannel file = FileChannel.open(directory.resolve(NodeMetadataFile.NAME), StandardOpenOption.WRITE)) {
             file.truncate(12 << 10);
         }
-        assertEquals(FRESH.started(1).started(2), open().diary());
+        assertEquals(FRESH.started(1).started(2), open().metadata());
         assertEquals(16 << 10, Files.size(directory.resolve(NodeMetadataFile.NAME)));
     }
 
@@ -140,7 +140,7 @@ class NodeMetadataFileTest {
         Directories.wipe(directory);
         LogFailedException failed = assertThrows(LogFailedException.class, () -> file.write(FRESH.started(1)));
         assertTrue(String.valueOf(failed.getMessage()).startsWith("node.diary at offset"), failed::toString);
-        assertEquals(FRESH, file.diary(), "what is not durable does not stand in it");
+        assertEquals(FRESH, file.metadata(), "what is not durable does not stand in it");
         assertFalse(NodeMetadataFile.inMemory(FRESH).keeps());
     }
 }

@@ -59,7 +59,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(5, door.passport(N2, null).yourData());
         assertEquals(0, door.passport(0, null).yourData());
         door.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
-        assertFalse(door.astray());
+        assertFalse(door.quarantined());
     }
 
     private void groups(Membership first, Membership second) {
@@ -88,7 +88,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertNull(answer(5, 1, 100));
         assertFalse(door.mayCount(N2));
         assertTrue(door.mayCount(NodeKey.of("n3")));
-        writeDiary();
+        writeMetadata();
         assertTrue(door.mayCount(N2));
         open(NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(2, false)));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "also after a restart of this node");
@@ -115,7 +115,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     void aMemberThatTheOthersHaveTakenInAgainIsHeardOnlyAsALeaderUntilTheLogNamesItHereToo() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
-        IdentityFence group = recognition(1);
+        IdentityFence group = fence(1);
         assertNull(answer(5, 1, 100));
         status = status(THREE, 7, 7);
         assertEquals(DisconnectReason.OTHER_DATA, answer(n2(6, 1, 101, Wish.NOTHING, 7), false), "not newer");
@@ -145,7 +145,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void whoeverIsKnownInAGroupByLostDataDecidesNothingThere() {
         Message vote = new Message.VoteReply(-5, N2, N1, 5, false, 1, true);
-        IdentityFence late = recognition(-5);
+        IdentityFence late = fence(-5);
         status = status(naming(6), 3, 3);
         assertNull(answer(6, 1, 101));
         assertTrue(late.hears(vote));
@@ -161,15 +161,15 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void whoeverHasLostTheDataOfAGroupElectsNobodyThereUntilItIsTakenInAgain() {
         Message vote = new Message.Vote(-5, N1, N2, 5, true, 1, new EntryId(8, 4), false);
-        IdentityFence late = recognition(-5);
+        IdentityFence late = fence(-5);
         assertTrue(late.says(vote));
         status = status(Membership.NONE, 0, 0);
         assertFalse(late.says(vote), "whoever begins with the group has its first entry");
         assertTrue(late.says(new Message.HeartbeatReply(-5, N1, N2, 5, 1, 0, 0)), "it can be brought up to date");
-        long lost = diary.now().data() + 1;
+        long lost = metadata.now().data() + 1;
         status = status(naming("n1", lost), 1, 1);
         assertFalse(late.says(vote));
-        status = status(naming("n1", diary.now().data()), 2, 2);
+        status = status(naming("n1", metadata.now().data()), 2, 2);
         assertTrue(late.says(vote));
     }
 
@@ -237,12 +237,12 @@ class PeerAdmissionTest extends AdmissionFixture {
     /** Seed 238 of those: it had a vote, could not know that, and without it there was no majority. */
     @Test
     void whoeverDoesNotKnowYetThatItWasTakenInIsAstray() {
-        assertFalse(door.introductions().isAstray(N2));
+        assertFalse(door.peerRegistry().isQuarantined(N2));
         status = status(naming(6), 3, 3);
         assertNull(answer(n2(6, 1, 100, Wish.AGAIN), false));
-        assertTrue(door.introductions().isAstray(N2));
+        assertTrue(door.peerRegistry().isQuarantined(N2));
         assertNull(answer(n2(6, 1, 100, Wish.NOTHING), false));
-        assertFalse(door.introductions().isAstray(N2));
+        assertFalse(door.peerRegistry().isQuarantined(N2));
     }
 
     @Test
@@ -255,33 +255,33 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     @Test
     void aNodeThatIsRefusedForItsDataIsSilentUntilTheyAreNamed() {
-        long before = diary.now().data();
+        long before = metadata.now().data();
         door.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
-        assertFalse(door.astray());
+        assertFalse(door.quarantined());
         door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.astray());
+        assertTrue(door.quarantined());
         assertTrue(door.takeTurned());
         assertFalse(door.takeTurned());
-        long after = diary.now().data();
+        long after = metadata.now().data();
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
         door.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
-        assertEquals(after, diary.now().data());
+        assertEquals(after, metadata.now().data());
         assertEquals(Wish.AGAIN, door.passport(0, null).wish());
 
         Membership named = THREE.with(List.of(new Change(
                 N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
         status = status(named, 3, 3);
         door.tick(0);
-        assertFalse(door.astray());
-        assertNull(door.complaint());
+        assertFalse(door.quarantined());
+        assertNull(door.rejectionReason());
         status = status(named, 3, 0);
         assertEquals(
                 3, door.passport(0, null).namedAt(), "a log that was just opened may not know that this is committed");
-        writeDiary();
+        writeMetadata();
         assertEquals(
-                diary.now(),
+                metadata.now(),
                 NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(0, false))
-                        .diary());
+                        .metadata());
     }
 
     @Test
@@ -329,31 +329,31 @@ class PeerAdmissionTest extends AdmissionFixture {
     void whoeverIsNoMemberAnyMoreSilencesNobody() {
         status = status(Membership.ofVoters(N1), 1, 1);
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.astray());
-        assertNull(door.complaint());
+        assertFalse(door.quarantined());
+        assertNull(door.rejectionReason());
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
-        assertTrue(door.astray(), "who is not known by name is one of the configured addresses");
+        assertTrue(door.quarantined(), "who is not known by name is one of the configured addresses");
     }
 
     /** Seed 6510785: one of two voters was silenced for good. */
     @Test
     void whoeverIsAMemberOnlyInThePastOfAGroupThatCatchesUpSilencesNobody() {
-        Membership named = naming("n1", diary.now().data());
+        Membership named = naming("n1", metadata.now().data());
         Membership without =
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
         groups(without, naming("n1", 77));
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.astray());
+        assertFalse(door.quarantined());
         groups(without, THREE);
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.astray(), "a founder votes with that member, though it is not named there");
+        assertTrue(door.quarantined(), "a founder votes with that member, though it is not named there");
     }
 
     @Test
     void aFounderThatNoGroupNamesBelievesAMemberOfAnyOfThem() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.astray());
+        assertTrue(door.quarantined());
     }
 
     @Test
@@ -371,10 +371,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aNodeThatHasGoneBackInTimeBelievesItWhoeverSaysSo() {
         status = status(Membership.ofVoters(N1), 1, 1);
-        long before = diary.now().data();
+        long before = metadata.now().data();
         door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.astray());
-        assertNotEquals(before, diary.now().data());
+        assertTrue(door.quarantined());
+        assertNotEquals(before, metadata.now().data());
     }
 
     /** The log named it by its old data again before it could connect, and so on for ever. */

@@ -199,7 +199,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         Snapshots.take(leader.store, 1, 100, 1000);
         Snapshots.take(other.store, 1, 100, 1000);
         Pace rare = new Pace(Snapshots.CHUNK, 4, 10, 5_000 * MILLI);
-        follower.courier = new SnapshotWorker(follower.store, rare, 77L << 32, follower);
+        follower.snapshotWorker = new SnapshotWorker(follower.store, rare, 77L << 32, follower);
         follower.offer(leader, 1, mark, other);
         run(200_000);
         assertEquals(List.of("fetched 1/100"), follower.news);
@@ -235,7 +235,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         Snapshots.take(leader.store, 2, 100, 500);
         follower.offer(leader, 1, mark, other);
         run(1);
-        follower.courier.tasks().offer(new SnapshotTask.Forget(1));
+        follower.snapshotWorker.tasks().offer(new SnapshotTask.Forget(1));
         follower.offer(leader, 2, mark);
         run(1000);
         assertEquals(List.of("fetched 2/100"), follower.news);

@@ -22,7 +22,7 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
     private final Pace pace;
     private final Consumer<Sent> wire;
     SnapshotStore store;
-    SnapshotWorker courier;
+    SnapshotWorker snapshotWorker;
 
     /** Starts on an empty disk. */
     SnapshotWorkerNode(long key, Pace pace, Consumer<Sent> wire) {
@@ -30,25 +30,25 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
         this.pace = pace;
         this.wire = wire;
         this.store = Snapshots.open(disk);
-        this.courier = new SnapshotWorker(store, pace, key << 32, this);
+        this.snapshotWorker = new SnapshotWorker(store, pace, key << 32, this);
     }
 
     /** Another process on the same disk. */
     void restart(long seed) {
         store = Snapshots.open(disk);
-        courier = new SnapshotWorker(store, pace, seed << 32, this);
+        snapshotWorker = new SnapshotWorker(store, pace, seed << 32, this);
     }
 
     void offer(SnapshotWorkerNode from, int group, SnapshotMark mark, SnapshotWorkerNode... followers) {
         List<Long> keys = Stream.of(followers).map(node -> node.key).toList();
-        courier.tasks().offer(new SnapshotTask.Offered(from.key, group, mark, keys));
+        snapshotWorker.tasks().offer(new SnapshotTask.Offered(from.key, group, mark, keys));
     }
 
     void receive(Sent sent) {
         switch (sent.call) {
-            case Call.SnapshotAsk ask -> courier.tasks().offer(new SnapshotTask.Asked(sent.from, ask));
-            case Call.SnapshotPiece piece -> courier.pieces().offer(new SnapshotTask.Arrived(sent.from, piece));
-            case Call.SnapshotHeld held -> courier.tasks().offer(new SnapshotTask.Held(sent.from, held));
+            case Call.SnapshotAsk ask -> snapshotWorker.tasks().offer(new SnapshotTask.Asked(sent.from, ask));
+            case Call.SnapshotPiece piece -> snapshotWorker.pieces().offer(new SnapshotTask.Arrived(sent.from, piece));
+            case Call.SnapshotHeld held -> snapshotWorker.tasks().offer(new SnapshotTask.Held(sent.from, held));
             case Call.Propose propose -> throw new AssertionError(propose);
             case Call.Reply reply -> throw new AssertionError(reply);
         }

@@ -37,7 +37,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         leader.receive(new SnapshotWorkerNode.Sent(2, 1, ask));
         run(70_000);
         assertEquals(1, follower.news.size(), "told once, although a piece came late");
-        assertTrue(follower.courier.pieces().isEmpty());
+        assertTrue(follower.snapshotWorker.pieces().isEmpty());
     }
 
     @Test
@@ -59,7 +59,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
                 if (restarting == follower) {
                     follower.offer(leader, 1, mark);
                 } else {
-                    follower.courier.tasks().offer(new SnapshotTask.Connected(leader.key));
+                    follower.snapshotWorker.tasks().offer(new SnapshotTask.Connected(leader.key));
                 }
                 run(1000);
                 assertFetched(mark);
@@ -109,7 +109,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         SnapshotMark own = Snapshots.mark(200);
         SnapshotProgress due = new SnapshotProgress(new NodeMetrics(), () -> 0);
         SnapshotWriter written = follower.store.write(1, own);
-        follower.courier.tasks().offer(new SnapshotTask.Finish(1, own, due, written));
+        follower.snapshotWorker.tasks().offer(new SnapshotTask.Finish(1, own, due, written));
         run(1000);
         assertEquals(List.of(own), follower.store.marks(1));
         run(10_000);
@@ -356,7 +356,8 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         Snapshots.take(pair[0].store, 1, 100, BYTES);
         List<DutyRunner> runners = new ArrayList<>();
         for (SnapshotWorkerNode node : pair) {
-            runners.add(new DutyRunner(node.courier, node.courier.bell(), failure -> node.news.add("" + failure)));
+            runners.add(new DutyRunner(
+                    node.snapshotWorker, node.snapshotWorker.bell(), failure -> node.news.add("" + failure)));
             runners.getLast().start();
         }
         pair[1].offer(pair[0], 1, mark);

@@ -39,7 +39,7 @@ abstract class SnapshotWorkers {
             now += MILLI;
             for (SnapshotWorkerNode node : nodes) {
                 int turns = 0;
-                while (node.courier.doWork(now) > 0) {
+                while (node.snapshotWorker.doWork(now) > 0) {
                     assertTrue(++turns < 10_000, "a turn that never ends");
                 }
             }

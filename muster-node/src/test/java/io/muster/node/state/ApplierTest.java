@@ -36,8 +36,8 @@ class ApplierTest {
     private final GroupStateMachine state = new GroupStateMachine("g", journal);
     private final SnapshotStore store = SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 10);
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
-    private final Mailbox<SnapshotTask> courier = new Mailbox<>(SnapshotTask.class, 100, new Bell());
-    private final ApplyProgress pulse = new ApplyProgress(System::nanoTime);
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new Bell());
+    private final ApplyProgress applyProgress = new ApplyProgress(System::nanoTime);
     private final Applier applier = new Applier(
             loop,
             new NodeMetrics(),
@@ -48,12 +48,12 @@ class ApplierTest {
                     MusterConfig.read(Map.<String, String>of()::get, List.of())
                             .orThrow()
                             .snapshots(),
-                    courier,
+                    snapshotWorker,
                     loop,
                     new NodeMetrics(),
                     () -> 0,
-                    pulse),
-            pulse);
+                    applyProgress),
+            applyProgress);
 
     private static List<Entry> entries(int from, int to) {
         List<Entry> entries = new ArrayList<>();

@@ -41,17 +41,17 @@ class ApplyProgressTest {
 
     private final SnapshotStore store = SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 20);
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
-    private final Mailbox<SnapshotTask> courier = new Mailbox<>(SnapshotTask.class, 100, new Bell());
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new Bell());
     private long now;
     private long stalledMax;
-    private final ApplyProgress pulse = new ApplyProgress(() -> now);
+    private final ApplyProgress applyProgress = new ApplyProgress(() -> now);
     private final Applier applier = new Applier(
             loop,
             new NodeMetrics(),
             Thread.currentThread().getContextClassLoader(),
             store,
-            new SnapshotScheduler(store, AFTER_ALL, courier, loop, new NodeMetrics(), () -> 0, pulse),
-            pulse);
+            new SnapshotScheduler(store, AFTER_ALL, snapshotWorker, loop, new NodeMetrics(), () -> 0, applyProgress),
+            applyProgress);
 
     /** Takes a second for each command and each piece of its state. */
     private final class Slow implements CommandHandler {
@@ -119,7 +119,7 @@ class ApplyProgressTest {
         GroupStateMachine state = new GroupStateMachine("g", new Slow(0));
         long took = turn(new ApplyTask.Entries(1, state, log, new Waiter[log.size()]));
         assertEquals((COMMANDS + PIECES) * SECOND, took);
-        courier.drain(task -> ((SnapshotTask.Finish) task).written.commit());
+        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written.commit());
         return store.marks(1).getFirst();
     }
 

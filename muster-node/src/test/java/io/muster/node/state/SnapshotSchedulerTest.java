@@ -29,15 +29,15 @@ class SnapshotSchedulerTest {
             new MusterConfig.Snapshots(1_000, BYTES, 4, Duration.ofHours(1), 100, 1 << 30);
 
     private final Bell courierBell = new Bell();
-    private final Mailbox<SnapshotTask> courier = new Mailbox<>(SnapshotTask.class, 16, courierBell);
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, courierBell);
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
     private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
     private long logged;
     private long now;
-    private final SnapshotScheduler taker = new SnapshotScheduler(
+    private final SnapshotScheduler scheduler = new SnapshotScheduler(
             SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 10),
             CONFIG,
-            courier,
+            snapshotWorker,
             loop,
             new NodeMetrics(),
             () -> logged,
@@ -53,12 +53,12 @@ class SnapshotSchedulerTest {
             entries.add(new Entry(state.applied() + i, 1, EntryKind.NOOP, Payload.EMPTY));
         }
         state.apply(entries, () -> {});
-        taker.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), now);
+        scheduler.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), now);
     }
 
     private List<SnapshotTask> tasks() {
         List<SnapshotTask> tasks = new ArrayList<>();
-        courier.drain(tasks::add);
+        snapshotWorker.drain(tasks::add);
         return tasks;
     }
 
@@ -66,10 +66,10 @@ class SnapshotSchedulerTest {
     void itIsWrittenOutOnceTheOthersHaveWrittenMuchAndKeepsNoMoreThanItHas() {
         write(3);
         logged += 4 * BYTES - 1;
-        taker.look(0);
+        scheduler.look(0);
         assertEquals(List.of(), tasks());
         logged++;
-        taker.look(0);
+        scheduler.look(0);
         SnapshotProgress due =
                 switch (tasks().getFirst()) {
                     case SnapshotTask.Save save -> save.due;
@@ -80,10 +80,10 @@ class SnapshotSchedulerTest {
 
         due.tail = state.mark();
         due.end();
-        taker.look(0);
+        scheduler.look(0);
         assertEquals(0, loop.drain(event -> {}));
         logged += 4 * BYTES;
-        taker.look(0);
+        scheduler.look(0);
         assertEquals(1, loop.drain(event -> {}), "without anything new what it has kept for followers goes as well");
     }
 
@@ -94,9 +94,9 @@ class SnapshotSchedulerTest {
         now = 50;
         ((SnapshotTask.Finish) tasks().getFirst()).due.end();
         write(1_000);
-        taker.look(99);
+        scheduler.look(99);
         assertEquals(List.of(), tasks());
-        taker.look(100);
+        scheduler.look(100);
         assertEquals(1, tasks().size());
     }
 
@@ -105,7 +105,7 @@ class SnapshotSchedulerTest {
     void aCourierWhoIsThroughAtOnceGetsTheNextOneToo() {
         WitnessState frozen = new WitnessState("g");
         List<SnapshotTask> saved = new ArrayList<>();
-        courierBell.wakeBy(() -> courier.drain(task -> {
+        courierBell.wakeBy(() -> snapshotWorker.drain(task -> {
             saved.add(task);
             ((SnapshotTask.Save) task).due.end();
         }));
@@ -120,17 +120,17 @@ class SnapshotSchedulerTest {
     void whoeverHasMuchToWriteOutDoesSoMoreRarely() {
         write(1);
         logged += 4 * BYTES;
-        taker.look(0);
+        scheduler.look(0);
         SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;
         due.size = 10 * BYTES;
         due.end();
         write(1);
-        taker.look(0);
+        scheduler.look(0);
         logged += 40 * BYTES - 1;
-        taker.look(0);
+        scheduler.look(0);
         assertEquals(List.of(), tasks());
         logged++;
-        taker.look(0);
+        scheduler.look(0);
         assertEquals(1, tasks().size());
     }
 }

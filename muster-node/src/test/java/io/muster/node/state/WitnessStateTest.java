@@ -28,12 +28,12 @@ class WitnessStateTest {
     private static final MusterConfig.Snapshots EVERY_TEN =
             new MusterConfig.Snapshots(10, 1 << 30, 4, Duration.ofHours(1), 3, 1 << 30);
 
-    private final Mailbox<SnapshotTask> courier = new Mailbox<>(SnapshotTask.class, 16, new Bell());
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, new Bell());
     private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
-    private final SnapshotScheduler taker = new SnapshotScheduler(
+    private final SnapshotScheduler scheduler = new SnapshotScheduler(
             Snapshots.open(new CrashDevice()),
             EVERY_TEN,
-            courier,
+            snapshotWorker,
             loop,
             new NodeMetrics(),
             () -> 0,
@@ -46,13 +46,13 @@ class WitnessStateTest {
             entries.add(new Entry(state.applied() + i, 1, kind, payload));
         }
         assertEquals(0, state.apply(entries, () -> {}).length);
-        taker.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), 0);
+        scheduler.applied(new ApplyTask.Entries(1, state, entries, new Waiter[count]), 0);
         return heads();
     }
 
     private List<SnapshotTask.Save> heads() {
         List<SnapshotTask.Save> heads = new ArrayList<>();
-        courier.drain(task -> heads.add((SnapshotTask.Save) task));
+        snapshotWorker.drain(task -> heads.add((SnapshotTask.Save) task));
         return heads;
     }
 
@@ -70,9 +70,9 @@ class WitnessStateTest {
     void whatCameWhileTheCourierWasBusyIsNotForgotten() {
         SnapshotTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
-        assertTrue(taker.look(0), "it has to be asked again");
+        assertTrue(scheduler.look(0), "it has to be asked again");
         head.due.end();
-        assertFalse(taker.look(0));
+        assertFalse(scheduler.look(0));
         assertEquals(24, heads().getFirst().mark.last().index());
     }
 
@@ -80,7 +80,7 @@ class WitnessStateTest {
     void aHeadThatWasNotSavedLeavesTheLogAsItIs() {
         SnapshotTask.Save head = pass(10, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         SnapshotWorker.notTaken(1, head.mark, head.due, new IOException("planted"));
-        taker.look(Duration.ofHours(2).toNanos());
+        scheduler.look(Duration.ofHours(2).toNanos());
         assertEquals(0, loop.drain(event -> {}), "the loop hears of no snapshot");
     }
 

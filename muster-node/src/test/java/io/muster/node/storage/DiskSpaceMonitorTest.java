@@ -21,7 +21,7 @@ class DiskSpaceMonitorTest {
     private final CrashDevice disk = new CrashDevice();
     private final NodeHealth health = new NodeHealth();
     private final NodeMetrics metrics = new NodeMetrics();
-    private final DiskSpaceMonitor watermark = markedAt(5);
+    private final DiskSpaceMonitor diskMonitor = markedAt(5);
 
     private DiskSpaceMonitor markedAt(int percent) {
         MusterConfig.Storage storage =
@@ -33,7 +33,7 @@ class DiskSpaceMonitorTest {
     private void look(long freeMebibytes) {
         disk.capacity(1000 * MIB);
         disk.room(freeMebibytes * MIB);
-        watermark.look();
+        diskMonitor.look();
     }
 
     private long free() {
@@ -84,17 +84,17 @@ class DiskSpaceMonitorTest {
     @Test
     void aDiskWithoutAnyRoomIsNotOneThatNobodyKnows() {
         disk.capacity(1000 * MIB);
-        watermark.look();
+        diskMonitor.look();
         assertNotNull(health.warning());
         assertEquals(0, free());
     }
 
     @Test
     void whereNobodyKnowsOrWantsToKnowNobodyIsWarned() {
-        watermark.look();
+        diskMonitor.look();
         assertEquals(-1, free());
         disk.room(0);
-        watermark.look();
+        diskMonitor.look();
         assertNull(health.warning(), "little room, but of how much?");
         assertEquals(0, free());
         disk.capacity(1000 * MIB);

@@ -39,7 +39,7 @@ class ForcedRecoveryCrashTest {
             .with("muster.log.segment-size", "1MiB")
             .with("muster.limits.command-size", "64KiB")
             .config(0);
-    private final NodeStorage.Origin founders =
+    private final NodeStorage.Origin initialVoters =
             NodeStorage.Origin.founding(InitialVoters.of(List.of("n1", "n2", "n3")), "muster");
 
     private static NodeEnvironment on(LogDevice device) {
@@ -57,7 +57,7 @@ class ForcedRecoveryCrashTest {
     }
 
     private NodeStorage start(LogDevice device) {
-        return NodeStorage.open(config, founders, GROUPS, on(device), Storage.STANDARD);
+        return NodeStorage.open(config, initialVoters, GROUPS, on(device), Storage.STANDARD);
     }
 
     /** Data of a node whose last entries were never known to be committed. */
@@ -121,7 +121,7 @@ class ForcedRecoveryCrashTest {
             NodeStorage storage = start(device);
             assertEquals(made.clusterId(), storage.cluster().toString());
             GROUPS.forEach(group -> assertTrue(isAlone(storage, group)));
-            assertTrue(storage.diary().diary().met().isEmpty());
+            assertTrue(storage.metadata().metadata().met().isEmpty());
             storage.close();
         }
         assertNotEquals(0, refused);
@@ -138,7 +138,7 @@ class ForcedRecoveryCrashTest {
         }
         ClusterId cluster = Objects.requireNonNull(storage).cluster();
         for (int group : GROUPS) {
-            assertEquals(!cluster.equals(founders.cluster()), isAlone(storage, group));
+            assertEquals(!cluster.equals(initialVoters.cluster()), isAlone(storage, group));
         }
         storage.close();
         return true;

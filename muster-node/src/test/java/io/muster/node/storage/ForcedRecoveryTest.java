@@ -87,7 +87,7 @@ public class ForcedRecoveryTest extends WithCluster {
         NewCluster made = data.unsafeNewCluster(YES);
         assertTrue(made.groups().getFirst().lastIndex() > LINES, made::toString);
         assertEquals(List.of(), data.verify());
-        cluster.founders(1);
+        cluster.initialVoters(1);
         Cluster.Member left = cluster.start(0);
         assertEquals(LINES + 1, left.write("alone"));
         lines.add("alone");
@@ -106,7 +106,7 @@ public class ForcedRecoveryTest extends WithCluster {
         cluster.converge();
 
         Directories.copy(directory.resolve("old"), cluster.data(2));
-        cluster.founders(3);
+        cluster.initialVoters(3);
         Cluster.Member old = cluster.start(2);
         Await.until("it knows why", () -> old.reason().startsWith("MUSTER-0323"));
         assertTrue(old.reason().contains("muster.bootstrap.join=true"));
@@ -122,7 +122,7 @@ public class ForcedRecoveryTest extends WithCluster {
         Directories.wipe(cluster.data(1));
         DataDirectory data = DataDirectory.at(cluster.data(0));
         String first = data.unsafeNewCluster(YES).clusterId();
-        cluster.founders(1);
+        cluster.initialVoters(1);
         cluster.start(0);
         cluster.awaitVoters(1);
         cluster.start(1);
@@ -135,7 +135,7 @@ public class ForcedRecoveryTest extends WithCluster {
         cluster.awaitVoters(1);
         String warning = String.valueOf(left.status().warning());
         assertTrue(warning.contains(first), warning);
-        cluster.founders(3);
+        cluster.initialVoters(3);
         for (int i = 1; i < 3; i++) {
             Cluster.Member old = cluster.start(i);
             Await.until(old.id() + " knows why", () -> old.reason().startsWith("MUSTER-0323"));

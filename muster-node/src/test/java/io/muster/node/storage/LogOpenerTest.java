@@ -62,9 +62,9 @@ class LogOpenerTest {
     }
 
     private NodeStorage open(Storage storage) {
-        NodeStorage.Origin founders = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
+        NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
         return NodeStorage.open(
-                Cluster.of(directory, 1).config(0), founders, List.of(1), NodeEnvironment.REAL, storage);
+                Cluster.of(directory, 1).config(0), initialVoters, List.of(1), NodeEnvironment.REAL, storage);
     }
 
     private String refused(Storage storage) {
@@ -131,7 +131,7 @@ class LogOpenerTest {
     @Test
     void aNodeThatDecidesAloneDoesNotGoOnFromItsSnapshotWithoutItsLog() throws IOException {
         NodeStorage before = open(new Brought(new MemoryLog()));
-        before.diary().write(before.diary().diary().meeting(7, new NodeMetadata.Met(1, 2, 3)));
+        before.metadata().write(before.metadata().metadata().meeting(7, new NodeMetadata.Met(1, 2, 3)));
         Payload members = before.restored(1).configs().get(0).payload();
         try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
             snapshot.write(5);
@@ -147,14 +147,14 @@ class LogOpenerTest {
     void whoeverHasComeAnewIsNotTheOneThatDecidedAlone() throws IOException {
         NodeStorage before = open(new Brought(new MemoryLog()));
         Payload members = before.restored(1).configs().get(0).payload();
-        before.diary().write(before.diary().diary().renewed(8));
+        before.metadata().write(before.metadata().metadata().renewed(8));
         try (SnapshotWriter snapshot = before.snapshots().write(1, new SnapshotMark(new EntryId(9, 4), members))) {
             snapshot.write(5);
             snapshot.commit();
         }
         before.close();
         NodeStorage again = open(new Brought(new MemoryLog()));
-        assertTrue(again.diary().diary().astray(), "it waits for the others");
+        assertTrue(again.metadata().metadata().quarantined(), "it waits for the others");
         again.close();
     }
 

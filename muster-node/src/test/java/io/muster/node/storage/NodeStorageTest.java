@@ -95,7 +95,7 @@ class NodeStorageTest {
         NodeStorage again = NodeStorage.open(config, joins, List.of(1, 2, 3), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(0, again.restored(2).terms().lastIndex());
         assertEquals(0, again.restored(3).terms().lastIndex(), "these may be the members of long ago");
-        long data = again.diary().diary().data();
+        long data = again.metadata().metadata().data();
         Payload named = Membership.decode(members)
                 .with(List.of(new Membership.Change(
                         NodeKey.of("n1"),
@@ -126,8 +126,8 @@ class NodeStorageTest {
     @Test
     void anIdentityThatCannotBeReadIsAFailureOfTheDiskAndNotOfTheConfiguration() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
-        NodeStorage.Origin founders = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
-        NodeStorage.open(config, founders, List.of(1), NodeEnvironment.REAL, Storage.STANDARD)
+        NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(InitialVoters.of(List.of("n1")), "muster");
+        NodeStorage.open(config, initialVoters, List.of(1), NodeEnvironment.REAL, Storage.STANDARD)
                 .close();
         for (int opens = 0; opens < 2; opens++) {
             int good = opens;
@@ -139,7 +139,7 @@ class NodeStorageTest {
             };
             StorageException refused = assertThrows(
                     StorageException.class,
-                    () -> NodeStorage.open(config, founders, List.of(1), failing, Storage.STANDARD));
+                    () -> NodeStorage.open(config, initialVoters, List.of(1), failing, Storage.STANDARD));
             assertEquals(StorageException.Reason.FAILED, refused.reason());
             String message = String.valueOf(refused.getMessage());
             assertTrue(message.contains("node.id at offset 0") && message.contains("input/output error"), message);

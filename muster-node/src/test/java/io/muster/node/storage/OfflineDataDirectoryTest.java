@@ -234,7 +234,7 @@ class OfflineDataDirectoryTest extends WithCluster {
 
     @Test
     void damagedDataWaitForAMajorityOfTheVotersAndForNoLearner() {
-        cluster = Cluster.of(directory, 4).founders(3);
+        cluster = Cluster.of(directory, 4).initialVoters(3);
         for (int i = 0; i < 4; i++) {
             cluster.with("muster.role", i < 3 ? "voter" : "learner").start(i);
         }

@@ -53,7 +53,7 @@ class OldDirectoriesTest {
     private static final SnapshotMark MARK = new SnapshotMark(new EntryId(40, 1), payload(40));
     private static final byte[] STATE = content(7, 3_000);
     private static final int CHUNK = 1_000;
-    private static final NodeMetadata DIARY =
+    private static final NodeMetadata METADATA =
             new NodeMetadata(77, 2, false, false, Map.of(43L, new NodeMetadata.Met(5, 6, 7)));
 
     private static byte[] content(long seed, int bytes) {
@@ -86,7 +86,7 @@ class OldDirectoriesTest {
     /** Two groups over several segments, with all that a log can be told; killed, and with a snapshot and a diary. */
     private static void fill(Path directory, Path archive) throws IOException {
         LogDevice device = new FileDevice(directory);
-        NodeMetadataFile.open(device, NodeMetadata.fresh(1, true)).write(DIARY);
+        NodeMetadataFile.open(device, NodeMetadata.fresh(1, true)).write(METADATA);
         SnapshotStore snapshots = SnapshotStore.open(device, OWNER.clusterId(), CHUNK);
         try (SnapshotWriter writer = snapshots.write(1, MARK)) {
             writer.write(STATE, 0, STATE.length);
@@ -178,8 +178,8 @@ class OldDirectoriesTest {
             assertArrayEquals(STATE, reader.readAllBytes(), name);
         }
         assertEquals(
-                DIARY,
-                NodeMetadataFile.open(device, NodeMetadata.fresh(2, true)).diary(),
+                METADATA,
+                NodeMetadataFile.open(device, NodeMetadata.fresh(2, true)).metadata(),
                 name);
     }
 }

@@ -57,7 +57,7 @@ class CommandCompatibilityTest {
 
     @Test
     void whoIsNoMemberAnyMoreOrDoesNotSayWhatItKnowsIsNotAsked() {
-        PeerAttributes all = node.acquaintances().introductions();
+        PeerAttributes all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
         assertNull(all.whoLacks(2, key -> null));

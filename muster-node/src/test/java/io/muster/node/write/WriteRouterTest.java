@@ -47,10 +47,10 @@ class WriteRouterTest {
         SessionOpener sessions = new SessionOpener(
                 0, new NodeSessions(new SplittableRandom(1)), Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
         ProposalBatcher proposals = new ProposalBatcher(InstantSource.system(), input -> {});
-        MembershipCoordinator steward = new MembershipCoordinator(
+        MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
         WriteRouter calls = new WriteRouter(
-                0, node, proposals, sessions, steward, new CommandCompatibility(node, new Numbered()), seed);
+                0, node, proposals, sessions, coordinator, new CommandCompatibility(node, new Numbered()), seed);
         calls.leaderIs(LEADER, false, 0);
         return calls;
     }
