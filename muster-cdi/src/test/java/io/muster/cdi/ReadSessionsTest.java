@@ -125,6 +125,7 @@ class ReadSessionsTest {
         });
     }
 
+    /** Guards against: a 401 or 404 response deletes the client's session cookie. */
     @Test
     void aRequestThatIsRefusedBeforeItsSessionIsReadKeepsIt() {
         assertFalse(new FilterProbe(filter, MusterConfig.SessionText.COOKIE).answersWithoutRequest());

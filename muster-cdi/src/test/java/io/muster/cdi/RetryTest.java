@@ -292,6 +292,7 @@ class RetryTest {
         assertEquals(before + 4, slow.total());
     }
 
+    /** Guards against: a retry applies the write again after its result arrived too late. */
     @Test
     void aResultThatATimeoutThrewAwayIsGivenAgain() {
         GATE.release(10);

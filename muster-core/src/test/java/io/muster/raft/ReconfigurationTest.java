@@ -55,7 +55,7 @@ class ReconfigurationTest {
         assertTrue(members(leader).electorate().joint());
     }
 
-    /** Seed 5178: where writes never cease nobody ever holds all that is committed just now. */
+    /** Guards against: a learner is never promoted under steady load. */
     @Test
     void underLoadANewVoterMustHoldWhatWasCommittedAnElectionTimeoutAgo() {
         Probe leader = leader();

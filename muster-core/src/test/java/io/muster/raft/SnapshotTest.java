@@ -76,7 +76,7 @@ class SnapshotTest {
         return leader.receive(leader.beatReply(3, beat, 0));
     }
 
-    /** Seed 3953: else whoever fetches a snapshot under load finds the log begun anew, and fetches the next one. */
+    /** Guards against: a follower under load fetches one snapshot after another. */
     @Test
     void theLogIsKeptForWhoeverFetchesASnapshotButNotForEver() {
         Probe leader = leader();
@@ -165,7 +165,7 @@ class SnapshotTest {
         assertEquals(List.of(new Effect.Apply(List.of(entry(10, 3)))), only(follower.sync(), Effect.Apply.class));
     }
 
-    /** Seed 5114: a log must not end in a later term than the messages that tell of it. */
+    /** Guards against: the next message that reports the snapshot's term is rejected as invalid. */
     @Test
     void aFetchedSnapshotOfALaterTermProvesThatTerm() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);
@@ -177,7 +177,7 @@ class SnapshotTest {
         assertTrue(messages(follower.sync(), Message.AppendReply.class).isEmpty(), "who leads term 5 is not known");
     }
 
-    /** Seed 2000780: the snapshot had taken its vote, and it went on to ask for those of others (E8). */
+    /** Guards against: a candidate keeps campaigning after a snapshot has made it a learner. */
     @Test
     void aCandidateThatInstallsASnapshotStartsAgainAsWhatItIsThere() {
         Probe follower = new Probe(1, Probe.log(2, 0, 1, 1, 2), 1, 2, 3);

@@ -36,6 +36,7 @@ class MailboxTest {
         assertTrue(mailbox.isEmpty());
     }
 
+    /** Guards against: calls that a failing loop has already drained are never answered. */
     @Test
     void whatAFailedOwnerHasNotSeenComesOutAtTheEnd() {
         Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 10, bell);

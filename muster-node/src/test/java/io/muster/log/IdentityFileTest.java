@@ -212,6 +212,7 @@ final class IdentityFileTest {
         assertTrue(String.valueOf(failure.getMessage()).contains("upgrade"));
     }
 
+    /** Guards against: recovery ends with an exception that names no file. */
     @Test
     void anIntactChecksumOverNonsenseIsRefused() {
         open(device, Logs.OWNER, 1);

@@ -145,6 +145,7 @@ class CallsEndTest extends WithCluster {
         }
     }
 
+    /** Guards against: a lost reply blocks all later writes of that node. */
     @Test
     void aLostAnswerToTheOpeningOfASessionIsAskedForAgain() {
         cluster = Cluster.started(directory, 3);

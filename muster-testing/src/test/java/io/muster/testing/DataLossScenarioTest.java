@@ -45,7 +45,7 @@ class DataLossScenarioTest {
         comeBackWithLess(cluster, caller, leader, follower);
     }
 
-    /** Seed 6022039: the leader named it by its lost data again, and so round and round. */
+    /** Guards against: the leader alternates between the node's old and new directory ids. */
     @Test
     void aConnectionOfItsFormerLifeDoesNotUndoThatANodeWasTakenInAgain() {
         SimCluster cluster = SimCluster.start(73, THREE);

@@ -374,6 +374,7 @@ class DiskScenarioTest {
         cluster.converge();
     }
 
+    /** Guards against: a power loss leaves a log without an identity, and the node never starts again. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void anIdentityWhoseNameWasNotForcedIsDurableBeforeThereIsALog(int passes) {

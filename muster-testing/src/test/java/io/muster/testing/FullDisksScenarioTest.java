@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All disks are full, so the leadership goes round. */
 class FullDisksScenarioTest {
+    /** Guards against: the write reports a missing quorum instead of full disks. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void whoeverGivesUpDuringAHandOverHearsOfTheDisks(long seed) {
@@ -49,6 +50,7 @@ class FullDisksScenarioTest {
         }
     }
 
+    /** Guards against: writes report a missing quorum instead of full disks. */
     @Test
     void whenABurstHasLeftNoRoomForVotesCallersHearOfTheDisks() {
         SimCluster cluster = SimCluster.start(1, SimOptions.THREE_NODES);

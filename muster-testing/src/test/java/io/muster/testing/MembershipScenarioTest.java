@@ -52,6 +52,7 @@ class MembershipScenarioTest {
         return other;
     }
 
+    /** Guards against: a stop while two voters become three leaves the group without a leader. */
     @Test
     void aStopInOrderWaitsForTheEndOfAChangeOfVoters() {
         beginAPromotion().stop();

@@ -105,7 +105,7 @@ class GroupCatalogTest {
         assertFalse(Objects.requireNonNull(catalog.groups().get(NAME)).deleted());
     }
 
-    /** Seed 6720: the order was still under way when somebody found nothing to delete. */
+    /** Guards against: a delayed create command makes the group appear after its deletion. */
     @Test
     void whoeverDeletesWhatIsNotThereYetPreventsIt() {
         Order creation = new Create(NAME, "a", 2, catalog.ended(), Map.of());

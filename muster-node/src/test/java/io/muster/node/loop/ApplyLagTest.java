@@ -22,6 +22,7 @@ class ApplyLagTest {
                 new Seen(15, 31, true), lag.look(30, 31, false, 15), "that a little is missing again changes nothing");
     }
 
+    /** Guards against: a node that is far behind repeatedly reports ready. */
     @Test
     void aStateThatFallsEverFurtherBehindNeverLooksFresh() {
         // entry n is committed at time n, and applied at time 3n

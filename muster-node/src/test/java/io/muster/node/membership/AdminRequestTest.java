@@ -40,7 +40,7 @@ class AdminRequestTest {
         assertEquals(List.of(), open(THREE, MemberChange.promote("n1"), MemberChange.remove("n9")));
     }
 
-    /** Seeds 315522 and 3009410: founders do not stand in the log as what they are; the last vote was a witness. */
+    /** Guards against: a witness can become the only voter, and no node can ever lead. */
     @Test
     void aWitnessAloneIsNoClusterAlsoIfTheLogDoesNotCallItOne() {
         AdminRequest others = AdminRequest.members(List.of(MemberChange.demote("n2"), MemberChange.remove("n3")));

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IdentityFenceTest extends AdmissionFixture {
-    /** Seed 6406735: the leader of one group had been removed from the other, and ignored all reads of a new member. */
+    /** Guards against: a leader removed from another group ignores the reads of replaced members. */
     @Test
     void aGroupThatNamesNewDataHearsThemThoughTheLogOfAnotherHasEnded() {
         assertNull(answer(5, 1, 100));

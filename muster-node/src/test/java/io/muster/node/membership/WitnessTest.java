@@ -115,6 +115,7 @@ class WitnessTest extends WithCluster {
         assertTrue(events.stream().noneMatch(event -> event instanceof ClusterEvent.LeadershipAcquired), "as a leader");
     }
 
+    /** Guards against: a witness without metadata mistakes its log for a state and never starts. */
     @Test
     void itsLogBeginsLaterAndItComesBackWithoutItsData() throws IOException {
         start();

@@ -76,7 +76,7 @@ class NodeMetadataFileTest {
         assertEquals(FRESH, open().metadata(), "and that one is whole again");
     }
 
-    /** Seeds 6239299 and 6264140: peers had met a start that the diary then forgot, and took it for an old copy. */
+    /** Guards against: the only durable page is torn, and peers mistake the node for an old copy. */
     @Test
     void aDurablePageOutlivesAFailedForceAndAPowerLossAtTheNextStart() {
         NodeMetadata met = FRESH.started(1);
@@ -122,7 +122,7 @@ class NodeMetadataFileTest {
         assertEquals(found, NodeMetadataFile.open(disk, FRESH).metadata());
     }
 
-    /** Seed 10001162: a full disk had left the beginning of a file, and each start failed at its end. */
+    /** Guards against: a full disk and a power loss leave a file that prevents every start. */
     @Test
     void aFileThatIsTooShortIsMadeAnewWithWhatStandsInIt() throws IOException {
         open().write(FRESH.started(1));

@@ -110,7 +110,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OTHER_DATA, answer(5, 2, 102), "the old data are the others now");
     }
 
-    /** Seed 594: the others have taken n2 in again, and it leads, while this node was away. */
+    /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
     void aMemberThatTheOthersHaveTakenInAgainIsHeardOnlyAsALeaderUntilTheLogNamesItHereToo() {
         Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
@@ -253,6 +253,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 2, 101));
     }
 
+    /** Guards against: a member with an old configuration quarantines a readmitted node, and the quorum is lost. */
     @Test
     void aNodeThatIsRefusedForItsDataIsSilentUntilTheyAreNamed() {
         long before = metadata.now().data();
@@ -335,7 +336,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertTrue(door.quarantined(), "who is not known by name is one of the configured addresses");
     }
 
-    /** Seed 6510785: one of two voters was silenced for good. */
+    /** Guards against: a new voter accepts a removed node's rejection and never votes again. */
     @Test
     void whoeverIsAMemberOnlyInThePastOfAGroupThatCatchesUpSilencesNobody() {
         Membership named = naming("n1", metadata.now().data());

@@ -150,6 +150,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         assertArrayEquals(content, Snapshots.read(follower.store, 1, mark));
     }
 
+    /** Guards against: each unreachable member delays the request to the leader by five seconds. */
     @Test
     void oneThatKeepsItWaitingIsLeftAloneForAMinuteInAllGroups() {
         for (int group = 1; group <= 5; group++) {
@@ -228,7 +229,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
                         .toList());
     }
 
-    /** Seed 400726: else what was found for it would be fetched for the next group, or the courier would never rest. */
+    /** Guards against: the snapshot thread spins. */
     @Test
     void aGroupThatIsDeletedIsNotSearchedForAnyMore() {
         Snapshots.take(other.store, 1, 200, BYTES);

@@ -86,7 +86,7 @@ class ApplierTest {
         return indexes;
     }
 
-    /** Seed 302114: the courier had fetched the next one before a slow applier read the first. */
+    /** Guards against: a slow applier fails on the replaced snapshot and halts the node. */
     @Test
     void aSnapshotWhosePlaceALaterOneHasTakenIsNotMissed() throws IOException {
         SnapshotMark first = snapshot(10);

@@ -123,6 +123,7 @@ class ApplyProgressTest {
         return store.marks(1).getFirst();
     }
 
+    /** Guards against: liveness fails during a long restore, and the platform restarts the node forever. */
     @Test
     void aLongLogAndALargeStateGetOn() {
         SnapshotMark mark = written();

@@ -97,6 +97,7 @@ class CompactionTest extends WithCluster {
         assertTrue(cluster.get(0).status().lastIndex() < 1_000, "after as many bytes as the state has");
     }
 
+    /** Guards against: an idle group rounds the snapshot interval up to a minute. */
     @Test
     void aSnapshotIsTakenAfterSomeTimeIfAnythingHasChanged() {
         cluster = Cluster.of(directory, 1).with("muster.snapshot.interval", "1s");

@@ -41,6 +41,7 @@ class LogWriterTest {
         return new LogTask.Unit(List.of(new Write.Append(1, last, List.of(entry))));
     }
 
+    /** Guards against: the log thread is reported as stuck under steady load. */
     @Test
     void aTurnEndsAfterOneUnitHoweverMuchIsComing() {
         BusyLog log = new BusyLog();

@@ -80,7 +80,7 @@ class NodeStorageTest {
         }
     }
 
-    /** Seed 159 of the members that are replaced: it gave the second group a beginning of its own (S5). */
+    /** Guards against: a node killed while joining bootstraps a group with a different first entry. */
     @Test
     void whoeverJoinsBeginsNoGroupThatTheOthersHave() {
         MusterConfig config = Cluster.of(directory, 1).config(0);

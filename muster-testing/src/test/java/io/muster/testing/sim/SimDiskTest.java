@@ -369,7 +369,7 @@ class SimDiskTest {
         file.force();
     }
 
-    /** Seed 6226933: the last batch was damaged, which nobody can tell from a torn one. */
+    /** Guards against: the simulator damages the last batch, which looks like a torn write. */
     @Test
     void aFooterThatIsTakenAwayProvesNoBatch() {
         durable(SEGMENT);
