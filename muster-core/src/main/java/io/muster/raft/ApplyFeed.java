@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Hands committed entries to the state machine: in order, each once, never past the local durable index, and only so
- * many bytes ahead of what has been applied.
+ * Feeds committed entries to the state machine in order and exactly once. It never passes the local durable index, and
+ * it limits the bytes handed over but not yet applied.
  */
 final class ApplyFeed {
     private record Handed(long lastIndex, long bytes) {}
@@ -71,7 +71,7 @@ final class ApplyFeed {
         Invariant.check(
                 first.index() == handed + 1 && last.index() <= upTo && log.termAt(last.index()) == last.term(),
                 "S5",
-                () -> "fetched " + first.id() + " to " + last.id() + " to apply after " + handed + " up to " + upTo);
+                () -> "fetched entries " + first.id() + " to " + last.id() + " for apply, expected the entries after " + handed + " up to " + upTo);
         hand(entries, effects);
         advance(upTo, effects);
     }
@@ -89,7 +89,7 @@ final class ApplyFeed {
         Invariant.check(
                 index >= applied && index <= handed,
                 "S12",
-                () -> "applied " + index + " after " + applied + ", handed over up to " + handed);
+                () -> "applied index " + index + " reported after " + applied + ", but entries were delivered up to " + handed);
         applied = index;
         while (!outstanding.isEmpty() && outstanding.peekFirst().lastIndex <= index) {
             outstandingBytes -= outstanding.removeFirst().bytes;

@@ -4,8 +4,8 @@ import io.muster.raft.quorum.Tally;
 import java.util.List;
 
 /**
- * Asks whether it could win (pre-vote, which changes nothing anywhere), then asks for votes in a new term. Each round
- * has its own number and its own count, so that late answers of another round count for nothing (E3).
+ * The candidate role: runs a pre-vote, which changes no state on any node, and then an election in a new term. Each
+ * round has its own number and tally, so late replies from another round are ignored (E3).
  */
 final class Candidate implements RoleState {
     private final ReplicaState state;

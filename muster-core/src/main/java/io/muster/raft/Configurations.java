@@ -6,9 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The configurations that a log holds. The newest one is in force as soon as it is appended, committed or not; if its
- * entry is cut off again, the one before it is (thesis, section 4.1; S17). Separate from the log because it must know
- * them when their entries are no longer in memory, or no longer in the log at all.
+ * Tracks the membership configurations in the log. The newest one takes effect when it is appended, committed or not;
+ * if its entry is truncated, the previous one applies again (Raft thesis, section 4.1; S17). They are kept apart from
+ * the log because they are still needed after their entries have left memory or been compacted.
  */
 final class Configurations {
     /** A configuration and its entry; the first one may lie before the log. */

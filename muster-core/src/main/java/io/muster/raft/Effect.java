@@ -3,9 +3,8 @@ package io.muster.raft;
 import java.util.List;
 
 /**
- * Everything that a replica can ask its driver for. Effects are carried out in the order of the list; none of them
- * needs to be finished before the next one starts, since {@code Effects} has already held back what must wait for
- * storage.
+ * An action that a replica requests from its driver. The driver starts effects in list order. It need not finish one
+ * before starting the next, because {@code Effects} already holds back those that must wait for storage.
  */
 public sealed interface Effect
         permits Write,
@@ -24,14 +23,15 @@ public sealed interface Effect
                 Effect.Announce,
                 Effect.Halt {
     /**
-     * Hand a message to the transport now. It may be lost, doubled or delayed.
+     * Passes a message to the transport now. The message may be lost, duplicated or delayed.
      *
      * @param message what to send
      */
     record Send(Message message) implements Effect {}
 
     /**
-     * These entries are committed and durable here: apply them in order, then say {@link Input.Applied}.
+     * Applies entries that are committed and locally durable. The driver applies them in order and then reports
+     * {@link Input.Applied}.
      *
      * @param entries consecutive, each index exactly once between two restarts
      */
@@ -43,7 +43,8 @@ public sealed interface Effect
     }
 
     /**
-     * Read old entries from the log and answer with {@link Input.Fetched}. The core keeps only the newest ones.
+     * Reads old entries from the log, because the core keeps only the newest in memory. The driver replies with
+     * {@link Input.Fetched}.
      *
      * @param reader who needs them: 0 for the state machine, otherwise the node key of a follower
      * @param from first index
@@ -53,25 +54,24 @@ public sealed interface Effect
     record Fetch(long reader, long from, long to, long maxBytes) implements Effect {}
 
     /**
-     * Fetch a snapshot from another node, check it and make it durable, then say {@link Input.SnapshotFetched}. Asked
-     * for again and again until it is there: whoever fetches already goes on.
+     * Fetches a snapshot from another node. The driver verifies it, makes it durable and reports
+     * {@link Input.SnapshotFetched}. The effect is repeated until then; a fetch in progress continues.
      *
      * @param from node key of the node that has offered it
-     * @param mark what it stands for
+     * @param mark last entry and membership of the snapshot
      */
     record FetchSnapshot(long from, SnapshotMark mark) implements Effect {}
 
     /**
-     * Replace the state machine by a fetched snapshot, after everything that was handed to it before; then say
-     * {@link Input.Applied} with the last entry of the snapshot.
+     * Restores the state machine from a fetched snapshot, after all earlier entries have been applied. The driver then
+     * reports {@link Input.Applied} with the last entry of the snapshot.
      *
-     * @param mark what it stands for
+     * @param mark last entry and membership of the snapshot
      */
     record Restore(SnapshotMark mark) implements Effect {}
 
     /**
-     * A proposal became an entry. Whether it will be committed is not known yet: from here on its outcome is UNKNOWN
-     * until this very (index, term) is applied.
+     * Reports that a proposal was appended. Its outcome is UNKNOWN until an entry with this index and term is applied.
      *
      * @param token token of the proposal
      * @param id position and term of the entry
@@ -79,15 +79,15 @@ public sealed interface Effect
     record Accepted(long token, EntryId id) implements Effect {}
 
     /**
-     * A proposal was not appended and never will be.
+     * Reports that a proposal was not appended and never will be.
      *
      * @param token token of the proposal
-     * @param refusal why
+     * @param refusal the reason
      */
     record RefuseProposal(long token, Refusal refusal) implements Effect {}
 
     /**
-     * A read may run as soon as this index is applied here.
+     * Reports that a read may run once the given index is applied locally.
      *
      * @param read id of the read
      * @param index read index
@@ -95,39 +95,39 @@ public sealed interface Effect
     record AnswerRead(long read, long index) implements Effect {}
 
     /**
-     * A read cannot be confirmed now; ask again under a new id.
+     * Reports that a read cannot be confirmed now. The caller may retry with a new id.
      *
      * @param read id of the read
-     * @param refusal why
+     * @param refusal the reason
      */
     record RefuseRead(long read, Refusal refusal) implements Effect {}
 
     /**
-     * What was asked for has begun; whether it comes to an end shows in {@link Status}.
+     * Reports that a requested operation has started. {@link Status} shows whether it completes.
      *
-     * @param request id of the question
+     * @param request id of the request
      */
     record Began(long request) implements Effect {}
 
     /**
-     * What was asked for has not begun, and will not.
+     * Reports that a requested operation has not started and will not start.
      *
-     * @param request id of the question
-     * @param refusal why
+     * @param request id of the request
+     * @param refusal the reason
      */
     record RefuseRequest(long request, Refusal refusal) implements Effect {}
 
     /**
-     * A voter has come back without entries that it had acknowledged. It may have forgotten votes too, so it must not
-     * vote or acknowledge before it was taken in again; until then the driver keeps it away.
+     * Reports that a voter has lost entries that it had acknowledged. It may have lost votes too, so the driver must
+     * drop its votes and acknowledgements until it is readmitted.
      *
      * @param peer node key
-     * @param index an entry that it had acknowledged and does not hold any more
+     * @param index index of an entry that the voter acknowledged and no longer holds
      */
     record Distrust(long peer, long index) implements Effect {}
 
     /**
-     * Role, term or leader changed.
+     * Reports a change of role, term or leader.
      *
      * @param role new role
      * @param term current term
@@ -136,9 +136,10 @@ public sealed interface Effect
     record Announce(Role role, long term, long leader) implements Effect {}
 
     /**
-     * An invariant is broken: this replica takes no further part. Nothing else of this step may leave.
+     * Reports that an invariant is violated and the replica has stopped. The driver must discard all other effects of
+     * this step.
      *
-     * @param reason which invariant, with both conflicting facts
+     * @param reason the invariant and the conflicting values
      */
     record Halt(String reason) implements Effect {}
 }

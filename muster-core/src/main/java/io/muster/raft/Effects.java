@@ -7,12 +7,10 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * What a replica asks for, in order, and the only place that knows "not before durable": a message that claims
- * something about stable storage stays here until the write that makes it true has been reported as durable. One
- * instance belongs to one replica for its whole life.
+ * The ordered output of a replica. A message that depends on stable storage is held here until the corresponding write
+ * is reported durable. Each replica uses one instance for its whole lifetime.
  *
- * <p>Separate from {@link Replica} because this order is where real systems lost data: votes and acknowledgements that
- * left before their fsync.
+ * <p>The rule is enforced in this one class because a vote or acknowledgement sent before its fsync can lose data.
  */
 public final class Effects {
     /** A message may be lost, so the oldest one goes rather than more memory while a disk hangs. */
@@ -86,7 +84,7 @@ public final class Effects {
     void add(Effect effect) {
         if (effect instanceof Write write) {
             Invariant.check(
-                    write.sequence() == issued + 1, "S10", () -> "write " + write.sequence() + " after " + issued);
+                    write.sequence() == issued + 1, "S10", () -> "write " + write.sequence() + " issued after write " + issued);
             issued = write.sequence();
         }
         out.add(effect);
@@ -118,7 +116,7 @@ public final class Effects {
             return;
         }
         Invariant.check(
-                sequence <= issued, "S23", () -> "write " + sequence + " durable, but only " + issued + " issued");
+                sequence <= issued, "S23", () -> "write " + sequence + " reported durable, but only " + issued + " writes were issued");
         persisted = sequence;
         Message ack = null;
         for (Iterator<Held> it = held.iterator(); it.hasNext(); ) {
@@ -131,7 +129,7 @@ public final class Effects {
                 Invariant.check(
                         reply.match() <= durableIndex,
                         "S10",
-                        () -> "acknowledgement of " + reply.match() + " but durable up to " + durableIndex);
+                        () -> "acknowledgement of index " + reply.match() + ", but the log is durable only up to " + durableIndex);
                 ack = reply;
             } else {
                 send(next.message);

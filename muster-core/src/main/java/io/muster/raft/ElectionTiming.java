@@ -1,18 +1,17 @@
 package io.muster.raft;
 
 /**
- * When to beat and when to campaign, in ticks.
+ * Heartbeat, election and lease timing, in ticks.
  *
  * @param heartbeatTicks ticks between two heartbeats of a leader, at least 1
- * @param electionTicks a follower that heard nothing for this long may campaign, and a leader that reached no quorum
- * for
- *     this long steps down; more than {@code heartbeatTicks}
- * @param jitterTicks each round waits up to this much longer, drawn anew every time
- * @param patience how many times longer than others this node waits before it campaigns, so that it leads only if
- *     nobody else does; 0 if it never campaigns by itself
- * @param bindingTicks a voter gives no vote for this long after a binding heartbeat; the same time on all members
- * @param leaseTicks a leader counts on that for this long after it has sent the heartbeat, 0 for never; less than
- *     {@code bindingTicks} by what clocks may drift apart meanwhile
+ * @param electionTicks election timeout: a follower without leader contact for this long may campaign, and a leader
+ *     without quorum contact for this long steps down; greater than {@code heartbeatTicks}
+ * @param jitterTicks maximum random delay added to the election timeout, drawn again for each round
+ * @param patience factor by which this node waits longer than others before it campaigns, so that it leads only if no
+ *     other node does; 0 if it never campaigns on its own
+ * @param bindingTicks how long a voter withholds its vote after a binding heartbeat; the same duration on all members
+ * @param leaseTicks how long a leader relies on a binding heartbeat after sending it, 0 to disable leases; less than
+ *     {@code bindingTicks} by the possible clock drift
  */
 public record ElectionTiming(
         int heartbeatTicks, int electionTicks, int jitterTicks, int patience, int bindingTicks, int leaseTicks) {
@@ -20,12 +19,12 @@ public record ElectionTiming(
     public ElectionTiming {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
             throw new IllegalArgumentException(
-                    "need 1 <= heartbeat < election timeout and jitter, patience >= 0, got heartbeat=" + heartbeatTicks
+                    "invalid timing: requires 1 <= heartbeat < election timeout and jitter, patience >= " + "0, got heartbeat=" + heartbeatTicks
                             + " election=" + electionTicks + " jitter=" + jitterTicks + " patience=" + patience);
         }
         if (leaseTicks < 0 || bindingTicks < leaseTicks || (leaseTicks > 0 && bindingTicks == leaseTicks)) {
             throw new IllegalArgumentException(
-                    "need 0 <= lease < binding, got lease=" + leaseTicks + " binding=" + bindingTicks);
+                    "invalid timing: requires 0 <= lease < binding, got lease=" + leaseTicks + " binding=" + bindingTicks);
         }
     }
 

@@ -8,21 +8,21 @@ import java.util.List;
  * @param index position, from 1
  * @param term term of the leader that created it, from 1
  * @param kind what it is for
- * @param payload its bytes, opaque to the core
+ * @param payload the type of the entry
  */
 public record Entry(long index, long term, EntryKind kind, Payload payload) {
-    /** Bytes that an entry costs on disk and on the wire besides its payload. */
+    /** Bytes that an entry takes on disk and on the wire in addition to its payload. */
     public static final int OVERHEAD = 32;
 
     /** Checks that index and term are positive. */
     public Entry {
         if (index < 1 || term < 1) {
-            throw new IllegalArgumentException("entry with index=" + index + " term=" + term + ": both start at 1");
+            throw new IllegalArgumentException("invalid entry with index=" + index + " term=" + term + ": both must be at least 1");
         }
     }
 
     /**
-     * Position and term.
+     * Returns the index and term.
      *
      * @return the id of this entry
      */
@@ -31,7 +31,7 @@ public record Entry(long index, long term, EntryKind kind, Payload payload) {
     }
 
     /**
-     * Size that limits and windows count.
+     * Returns the size that counts towards limits and flow-control windows.
      *
      * @return payload size plus {@link #OVERHEAD}
      */
@@ -40,7 +40,7 @@ public record Entry(long index, long term, EntryKind kind, Payload payload) {
     }
 
     /**
-     * The same of several.
+     * Returns the total size of several entries.
      *
      * @param entries a list with random access
      * @return the sum of their {@link #bytes()}

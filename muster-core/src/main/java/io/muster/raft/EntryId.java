@@ -1,7 +1,7 @@
 package io.muster.raft;
 
 /**
- * Position and term of an entry. Two logs that hold the same id hold the same prefix up to it (log matching).
+ * The index and term of an entry. Two logs that contain the same id are identical up to it (log matching).
  *
  * @param index position in the log, 0 only for the empty log
  * @param term term of the leader that created the entry, 0 only for the empty log
@@ -18,7 +18,8 @@ public record EntryId(long index, long term) {
     }
 
     /**
-     * The up-to-date rule of the vote (Raft thesis, section 3.6.1): the later term wins, then the longer log.
+     * Compares two logs by the election restriction (Raft thesis, section 3.6.1): the later term wins, then the longer
+     * log.
      *
      * @param other last entry of the other log
      * @return true if a log that ends here is at least as up to date as one that ends at {@code other}

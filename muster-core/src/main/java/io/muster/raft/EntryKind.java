@@ -1,16 +1,15 @@
 package io.muster.raft;
 
 /**
- * What an {@link Entry} of the replicated log is for. Codes are part of the disk and wire formats and are never reused;
- * codes 0x05 to 0x3F are reserved for later kinds, and a reader that meets a code it does not know halts with a message
- * instead of skipping the entry.
+ * The type of a log {@link Entry}. The codes are part of the disk and wire formats and are never reused. Codes 0x05 to
+ * 0x3F are reserved. A reader that finds an unknown code halts with an error instead of skipping the entry.
  */
 public enum EntryKind {
     /** Empty entry that each leader appends at the start of its term (Raft thesis, section 6.4). */
     NOOP(0x01),
     /** A command for the state machine. */
     COMMAND(0x02),
-    /** The voters of the group. */
+    /** A membership configuration of the group. */
     CONFIG(0x03),
     /** Opens, renews or expires client sessions. */
     SESSION(0x04);
@@ -22,7 +21,7 @@ public enum EntryKind {
     }
 
     /**
-     * The number of this kind on disk and on the wire.
+     * Returns the code of this kind on disk and on the wire.
      *
      * @return a value between 1 and 63
      */
@@ -31,7 +30,7 @@ public enum EntryKind {
     }
 
     /**
-     * Finds the kind of a code.
+     * Returns the kind with the given code.
      *
      * @param code the number found in a record
      * @return the kind

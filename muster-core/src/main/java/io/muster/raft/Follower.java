@@ -2,7 +2,7 @@ package io.muster.raft;
 
 import java.util.List;
 
-/** Takes entries from the leader of its term, or waits for one to appear. */
+/** The follower role: accepts entries from the leader of the current term, or waits for a leader. */
 final class Follower implements RoleState {
     private final ReplicaState state;
     private long deadline;
@@ -136,7 +136,7 @@ final class Follower implements RoleState {
         Invariant.check(
                 present < 0 || present == last.term(),
                 "S14",
-                () -> "snapshot of " + last + " but committed is an entry of term " + present);
+                () -> "snapshot ends at " + last + ", but the committed entry at that index has term " + present);
         verified = Math.max(verified, last.index());
         state.commitTo(last.index());
         state.effects.sendWhenDurable(
@@ -161,7 +161,7 @@ final class Follower implements RoleState {
             Invariant.check(
                     entry.index() == expected && entry.term() <= state.term(),
                     "S3",
-                    () -> "entry " + entry.id() + " at place " + expected + " in an append of term " + state.term());
+                    () -> "entry " + entry.id() + " where index " + expected + " was expected, in an append of term " + state.term());
             long present = state.log.termAt(entry.index());
             if (present != entry.term()) {
                 if (present >= 0) {

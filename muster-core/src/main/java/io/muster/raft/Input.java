@@ -2,7 +2,7 @@ package io.muster.raft;
 
 import java.util.List;
 
-/** Everything that can happen to a replica. */
+/** An event that the driver passes to a replica. */
 public sealed interface Input {
     /**
      * Time has passed. All deadlines of the core are in ticks.

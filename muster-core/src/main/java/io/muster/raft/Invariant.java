@@ -2,7 +2,7 @@ package io.muster.raft;
 
 import java.util.function.Supplier;
 
-/** Checks that are always on, in production too: a node with a broken invariant stops instead of guessing. */
+/** Invariant checks that are always enabled, also in production. A replica that violates an invariant halts. */
 public final class Invariant {
     private Invariant() {}
 

@@ -1,6 +1,6 @@
 package io.muster.raft;
 
-/** An invariant does not hold. Never caught in order to go on: the replica halts. */
+/** Thrown when an invariant does not hold. The replica halts; callers must not catch this exception to continue. */
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,10 +8,10 @@ public final class InvariantViolation extends RuntimeException {
     private final String name;
 
     /**
-     * Names the invariant and the facts.
+     * Creates an exception for a violated invariant.
      *
      * @param name id of the invariant
-     * @param facts what was found
+     * @param facts the observed values
      */
     public InvariantViolation(String name, String facts) {
         super(name + " violated: " + facts);
@@ -19,9 +19,9 @@ public final class InvariantViolation extends RuntimeException {
     }
 
     /**
-     * Id of the invariant.
+     * Returns the id of the invariant.
      *
-     * @return such as {@code S8}
+     * @return an id such as {@code S8}
      */
     public String name() {
         return name;

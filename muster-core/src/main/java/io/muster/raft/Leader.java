@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the log of its term. It appends in parallel with its followers and counts itself only up to its own durable
- * index; it commits only entries of its own term by counting (thesis, section 3.6.2), and steps down when it has not
- * heard a majority for an election timeout or when its own disk does not answer for that long.
+ * The leader role: appends, replicates and commits entries. It writes its own log in parallel with replication and
+ * counts itself only up to its durable index. It commits only entries of its own term by counting replicas (Raft
+ * thesis, section 3.6.2). It steps down after an election timeout without contact to a majority or without a response
+ * from its own disk.
  */
 final class Leader implements RoleState {
     private record Uncommitted(long lastIndex, long bytes) {}
@@ -257,7 +258,7 @@ final class Leader implements RoleState {
             return;
         }
         Invariant.check(
-                state.log.termAt(index) == state.term(), "S8", () -> "commit of " + index + " in term " + state.term());
+                state.log.termAt(index) == state.term(), "S8", () -> "commit by counting of index " + index + ", which is not from the current term " + state.term());
         state.commitTo(index);
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= index) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;
@@ -296,12 +297,12 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
+        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
+        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
@@ -469,12 +470,12 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onAppend(Message.Append message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
+        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
     public RoleState onHeartbeat(Message.Heartbeat message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and me");
+        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override

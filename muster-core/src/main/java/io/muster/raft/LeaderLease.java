@@ -4,13 +4,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How long a leader is certainly the only one (thesis, section 6.4.1). While somebody reads by lease, each heartbeat
- * binds whoever takes it to give no vote for a while, whatever else happens to it: a broken connection, a later term, a
- * restart. The lease counts from the tick in which a round left, not from its answers, and is shorter than what voters
- * have promised by what clocks may drift apart (RD4).
+ * Computes the lease during which no other leader can exist (Raft thesis, section 6.4.1). While lease reads are in use,
+ * each heartbeat binds its receiver to withhold its vote for a fixed time, even after a lost connection, a later term
+ * or a restart. The lease starts at the tick in which a round was sent, not at its replies. It is shorter than the
+ * voters' promise by the possible clock drift (RD4).
  *
- * <p>Apart from {@link ReadRounds}, since a lease outlives the reads that it was made for. Voters are not bound all the
- * time because that delays the election of a successor.
+ * <p>The lease is separate from {@link ReadRounds} because it outlives the reads that requested it. Voters are not
+ * bound permanently because that would delay the election of a successor.
  */
 final class LeaderLease {
     /** The first round of a tick. */

@@ -3,9 +3,9 @@ package io.muster.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the leadership to a voter without waiting for a timeout (thesis, section 3.10): nothing new is appended until
- * that voter holds the whole log, then it is told to campaign at once. If it has not taken over within an election
- * timeout, everything goes on as before (E5).
+ * Transfers leadership to a voter without waiting for an election timeout (Raft thesis, section 3.10). The leader stops
+ * appending until the target holds the whole log, then tells it to campaign. If the target has not taken over within an
+ * election timeout, the leader resumes (E5).
  */
 final class LeadershipTransfer {
     private final ReplicaState state;
@@ -35,13 +35,13 @@ final class LeadershipTransfer {
     @Nullable
     Refusal begin(long wanted) {
         if (underway()) {
-            return new Refusal.BadChange("a transfer to " + target + " is under way");
+            return new Refusal.BadChange("a transfer to " + target + " is in progress");
         }
         Progress chosen = wanted == 0 ? best() : replication.peer(wanted);
         // one that is about to lose its vote may be asked by name: it can be the only one who holds the log
         if (chosen == null || !state.electorate().contains(chosen.peer)) {
             return new Refusal.BadChange(
-                    wanted == 0 ? "no other voter can be reached" : "node " + wanted + " is no other voter");
+                    wanted == 0 ? "no other voter can be reached" : "node " + wanted + " is not another voter");
         }
         if (state.unreachable.contains(chosen.peer)) {
             return new Refusal.BadChange("node " + chosen.peer + " cannot be reached");

@@ -1,10 +1,9 @@
 package io.muster.raft;
 
 /**
- * A time in which this replica is certainly the only leader, so that nobody else has committed anything that it does
- * not know.
+ * A period in which this replica is the only leader, so no other node can commit an entry.
  *
  * @param endTick the lease ends at the beginning of this tick
- * @param index a read must see everything up to here: more was told to nobody
+ * @param index the read index: no higher index has been reported as committed
  */
 public record Lease(long endTick, long index) {}

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log as the replica sees it: the terms of all entries, and the newest entries themselves. Older ones are on stable
- * storage only and are fetched when somebody needs them, so memory does not grow with the log.
+ * The in-memory view of the log: the terms of all entries, and the newest entries themselves. Older entries are fetched
+ * from stable storage on demand, so memory use does not grow with the log.
  */
 final class LogTail {
     private final TermRuns terms;

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group, in the order of their keys: who votes, who only receives the log, and while the voters change
- * also who voted before (thesis, chapter 4). Immutable. It is the payload of {@link EntryKind#CONFIG} entries and of
- * snapshots:
+ * The immutable membership configuration of a group, ordered by node key. It lists the voters, the learners and, during
+ * joint consensus, the outgoing voters (Raft thesis, chapter 4). It is encoded as follows in {@link EntryKind#CONFIG}
+ * entries and snapshots:
  *
  * <pre>
  * version u8 (1) | count u16 | count times: key u64 | standing u8 | outgoing u8 | length u16 | about ...
@@ -46,7 +46,7 @@ public final class Membership {
                     return each;
                 }
             }
-            throw new IllegalArgumentException("configuration with a member of standing " + code);
+            throw new IllegalArgumentException("configuration has a member with unknown standing " + code);
         }
     }
 
@@ -62,7 +62,7 @@ public final class Membership {
         /** Checks key and size. */
         public Member {
             if (key == 0 || about.size() > ABOUT_MAX || (standing == Standing.GONE && !outgoing)) {
-                throw new IllegalArgumentException("member " + key + " " + standing + " with " + about);
+                throw new IllegalArgumentException("invalid member " + key + " " + standing + " with " + about);
             }
         }
     }
@@ -105,7 +105,7 @@ public final class Membership {
         TreeMap<Long, Member> sorted = new TreeMap<>();
         for (Member each : members) {
             if (sorted.put(each.key, each) != null) {
-                throw new IllegalArgumentException("member " + each.key + " stands twice");
+                throw new IllegalArgumentException("member " + each.key + " is listed twice");
             }
         }
         return checked(sorted.values());
@@ -128,7 +128,7 @@ public final class Membership {
     private static Membership checked(Collection<Member> members) {
         Membership made = new Membership(members);
         if (members.size() > MEMBERS_MAX) {
-            throw new IllegalArgumentException(members.size() + " members, at most " + MEMBERS_MAX);
+            throw new IllegalArgumentException(members.size() + " members exceed the maximum of " + MEMBERS_MAX);
         }
         if (made.electorate.voters().size() == 0) {
             throw new IllegalArgumentException("no voter would be left");
@@ -180,7 +180,7 @@ public final class Membership {
      */
     public Membership with(List<Change> changes) {
         if (electorate.joint()) {
-            throw new IllegalArgumentException("another change is under way");
+            throw new IllegalArgumentException("another change is in progress");
         }
         TreeMap<Long, Member> next = new TreeMap<>();
         members.forEach(each -> next.put(each.key, each));
@@ -191,7 +191,7 @@ public final class Membership {
             }
             Member old = next.remove(change.key);
             if (old == null && change.standing == Standing.GONE) {
-                throw new IllegalArgumentException("node " + change.key + " is no member");
+                throw new IllegalArgumentException("node " + change.key + " is not a member");
             }
             Payload about = change.about != null ? change.about : old != null ? old.about : Payload.EMPTY;
             if (change.standing != Standing.GONE) {
@@ -264,25 +264,25 @@ public final class Membership {
      */
     public static Membership decode(Payload payload) {
         ByteBuffer source = payload.asBuffer();
-        demand(source.remaining() >= 3 && source.get() == 1, "of a version that this node does not know");
+        demand(source.remaining() >= 3 && source.get() == 1, "has an unknown version");
         int count = source.getShort();
-        demand(count >= 0 && count <= MEMBERS_MAX, "with " + count + " members");
+        demand(count >= 0 && count <= MEMBERS_MAX, "has an invalid count of " + count + " members");
         List<Member> members = new ArrayList<>(count);
         long last = 0;
         for (int i = 0; i < count; i++) {
-            demand(source.remaining() >= 12, "that is cut off");
+            demand(source.remaining() >= 12, "is truncated");
             long key = source.getLong();
-            demand(i == 0 || key > last, "whose members are not in order");
+            demand(i == 0 || key > last, "has members that are not in order");
             last = key;
             Standing standing = Standing.of(source.get());
             boolean outgoing = source.get() != 0;
             int length = source.getShort();
-            demand(length >= 0 && length <= Math.min(ABOUT_MAX, source.remaining()), "that is cut off");
+            demand(length >= 0 && length <= Math.min(ABOUT_MAX, source.remaining()), "is truncated");
             byte[] about = new byte[length];
             source.get(about);
             members.add(new Member(key, standing, outgoing, Payload.wrap(about)));
         }
-        demand(!source.hasRemaining(), "with bytes behind its end");
+        demand(!source.hasRemaining(), "has trailing bytes");
         return new Membership(members);
     }
 

@@ -3,40 +3,40 @@ package io.muster.raft;
 import java.util.List;
 
 /**
- * What replicas of one group say to each other. Every message names its group, sender, receiver and the sender's term;
- * the transport has checked cluster, sender and incarnation before a message gets here (security demand SEC5).
+ * A message between replicas of one group. Every message carries its group, sender, receiver and the sender's term. The
+ * transport verifies the cluster, sender and incarnation before a message reaches the replica.
  */
 public sealed interface Message {
     /**
-     * Group that this message belongs to.
+     * Returns the group that this message belongs to.
      *
      * @return the group id
      */
     int group();
 
     /**
-     * Sender.
+     * Returns the sender.
      *
      * @return node key
      */
     long from();
 
     /**
-     * Receiver.
+     * Returns the receiver.
      *
      * @return node key
      */
     long to();
 
     /**
-     * Term of the sender when it sent this.
+     * Returns the sender's term at the time of sending.
      *
      * @return the term
      */
     long term();
 
     /**
-     * Entries for a follower, or a probe if there are none (thesis, section 3.5).
+     * Raft's AppendEntries request; a probe if it has no entries (Raft thesis, section 3.5).
      *
      * @param request id that the reply echoes, never reused by this leader
      * @param prev entry right before the first one
@@ -53,12 +53,12 @@ public sealed interface Message {
     }
 
     /**
-     * The entries of a request are durable here, or do not fit.
+     * Reply to {@link Append}: the entries are durable on the follower, or do not match its log.
      *
      * @param request id of the answered request
      * @param accepted whether the entry before the first one matched
-     * @param match if accepted, highest index that is durable and equal to the leader's log; otherwise the rejected
-     *     {@code prev} index, or 0 if this only teaches the term
+     * @param match if accepted, the highest index that is durable and equal to the leader's log; otherwise the rejected
+     *     {@code prev} index, or 0 if the reply only reports a newer term
      * @param hint if rejected, the last entry of this log at or below {@code prev} whose term is not above
      *     {@code prev.term()}: everything after it differs
      */
@@ -67,40 +67,42 @@ public sealed interface Message {
             implements Message {}
 
     /**
-     * Asks for a vote, or whether a vote would be granted (thesis, section 9.6).
+     * Requests a vote or a pre-vote (Raft thesis, section 9.6).
      *
-     * @param pre true to only ask: {@code term} is then the sender's present term and the election would be for the
-     * next
+     * @param pre true for a pre-vote: {@code term} is then the sender's current term, and the election would be for the
+     *     next term
      * @param round id that the reply echoes
      * @param last last entry of the sender's log
-     * @param asked whether the leader itself has asked for this election: then it is not protected from it
+     * @param asked whether the leader requested this election; if so, voters do not reject it in favour of that leader
      */
     record Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last, boolean asked)
             implements Message {
-        /** An election that this candidate holds by itself. */
+        /** Creates a request for an election that the leader did not ask for. */
         public Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last) {
             this(group, from, to, term, pre, round, last, false);
         }
     }
 
     /**
-     * Answer to {@link Vote}.
+     * Reply to {@link Vote}.
      *
-     * @param pre copied from the question
-     * @param round copied from the question
+     * @param pre copied from the request
+     * @param round copied from the request
      * @param granted whether the vote is, or would be, granted
      */
     record VoteReply(int group, long from, long to, long term, boolean pre, long round, boolean granted)
             implements Message {}
 
     /**
-     * The sender leads, and asks whether that is still so; or it only tells what is committed.
+     * A heartbeat that confirms the sender's leadership, or only announces the commit index.
      *
-     * @param round number of the confirmation round, rising, never reused in a term; {@link #NO_ROUND} wants no answer
+     * @param round number of the confirmation round, increasing and never reused in a term; {@link #NO_ROUND} requests
+     *     no reply
      * @param commit commit index of the leader, never above what this follower has acknowledged
      * @param sent last index that the leader has sent to this follower
-     * @param binding whether the receiver gives no vote for a while from now on, since the leader builds a lease on it
-     * @param resting whether the leader would rather say no more until there is something to say
+     * @param binding whether the receiver must withhold its vote for a fixed time, because the leader bases a lease on
+     *     it
+     * @param resting whether the leader proposes to quiesce the group
      */
     record Heartbeat(
             int group,
@@ -113,71 +115,72 @@ public sealed interface Message {
             boolean binding,
             boolean resting)
             implements Message {
-        /** Belongs to no round: only tells the commit index. An answer to it, as older nodes give, means nothing. */
+        /**
+         * The round of a heartbeat that only announces the commit index. Replies, which older nodes send, are ignored.
+         */
         public static final long NO_ROUND = 0;
 
-        /** One that binds nobody, and after which others will come. */
+        /** Creates a heartbeat that is not binding and does not propose to quiesce. */
         public Heartbeat(int group, long from, long to, long term, long round, long commit, long sent) {
             this(group, from, to, term, round, commit, sent, false, false);
         }
     }
 
     /**
-     * Answer to {@link Heartbeat}; a higher term makes the old leader step down.
+     * Reply to {@link Heartbeat}. A higher term makes the old leader step down.
      *
-     * @param round copied from the heartbeat, or 0 if this only teaches the term, or asks a leader of the same term to
-     *     speak again
+     * @param round copied from the heartbeat; 0 if the reply only reports a newer term, or asks a leader of the same
+     *     term to resume heartbeats
      * @param sent copied from the heartbeat
-     * @param verified highest index that this follower has received and found equal to the leader's log, durable or
-     * not;
-     *     below {@code sent} it tells the leader that something was lost on the way
-     * @param resting whether this follower needs no more heartbeats until there is something to say
+     * @param verified highest index that the follower has received and found equal to the leader's log, durable or not;
+     *     a value below {@code sent} tells the leader that a message was lost
+     * @param resting whether the follower agrees to quiesce
      */
     record HeartbeatReply(
             int group, long from, long to, long term, long round, long sent, long verified, boolean resting)
             implements Message {
-        /** Of a follower that goes on listening. */
+        /** Creates the reply of a follower that does not quiesce. */
         public HeartbeatReply(int group, long from, long to, long term, long round, long sent, long verified) {
             this(group, from, to, term, round, sent, verified, false);
         }
     }
 
     /**
-     * The entries that the receiver needs next are gone from the leader's log; a snapshot holds what they did. The
-     * receiver fetches it if it has use for it, and answers with an {@link AppendReply} once it holds everything up to
-     * its end.
+     * Offers a snapshot to a follower whose next entries have been compacted from the leader's log. The receiver
+     * fetches the snapshot if it needs it. It sends an {@link AppendReply} once it holds everything up to the end of
+     * the snapshot.
      *
      * @param request id that the reply echoes
-     * @param mark what the snapshot stands for
+     * @param mark last entry and membership of the snapshot
      */
     record SnapshotOffer(int group, long from, long to, long term, long request, SnapshotMark mark)
             implements Message {}
 
     /**
-     * The leader wants the receiver to lead: it shall campaign at once (thesis, section 3.10).
+     * Tells the target of a leadership transfer to campaign immediately (Raft thesis, section 3.10).
      *
      * @param last last entry of the leader's log, which the receiver holds durably
      */
     record TimeoutNow(int group, long from, long to, long term, EntryId last) implements Message {}
 
     /**
-     * A follower asks for a read index (thesis, section 6.4).
+     * A follower's request for a read index (Raft thesis, section 6.4).
      *
      * @param read id of the read, never reused by the asking node
-     * @param lease whether a lease of the leader is good enough, instead of a round
+     * @param lease whether the leader may answer from its lease instead of running a confirmation round
      */
     record ReadIndex(int group, long from, long to, long term, long read, boolean lease) implements Message {
-        /** One that needs a round. */
+        /** Creates a request that requires a confirmation round. */
         public ReadIndex(int group, long from, long to, long term, long read) {
             this(group, from, to, term, read, false);
         }
     }
 
     /**
-     * Answer to {@link ReadIndex}.
+     * Reply to {@link ReadIndex}.
      *
-     * @param read copied from the question
-     * @param granted false if the receiver does not lead or cannot confirm it
+     * @param read copied from the request
+     * @param granted false if the replying node is not the leader or cannot confirm its leadership
      * @param index the read sees everything up to this index, 0 if refused
      */
     record ReadIndexReply(int group, long from, long to, long term, long read, boolean granted, long index)

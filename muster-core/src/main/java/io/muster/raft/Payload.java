@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Bytes of an entry, never changed after creation. A class and not a record, since records compare arrays by identity.
- * The array given to {@link #wrap(byte[])} is not copied: whoever wraps it gives it away.
+ * The immutable bytes of an entry. {@link #wrap(byte[])} does not copy its array, so the caller must not modify the
+ * array afterwards. This is a class because a record would compare the array by identity.
  */
 public final class Payload {
-    /** No bytes. */
+    /** The empty payload. */
     public static final Payload EMPTY = new Payload(new byte[0]);
 
     private final byte[] bytes;
@@ -18,7 +18,7 @@ public final class Payload {
     }
 
     /**
-     * Wraps an array that nobody changes any more.
+     * Wraps an array, which must not be modified afterwards.
      *
      * @param bytes the content, not copied
      * @return the payload
@@ -28,7 +28,7 @@ public final class Payload {
     }
 
     /**
-     * Number of bytes.
+     * Returns the number of bytes.
      *
      * @return zero or more
      */
@@ -46,7 +46,7 @@ public final class Payload {
     }
 
     /**
-     * A read-only view of the content, positioned at its start.
+     * Returns a read-only view of the content, positioned at its start.
      *
      * @return a new buffer over the same bytes
      */

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What a leader knows about one follower. {@code match < next} always (S16). While probing, one message at a time
- * finds out where the logs agree; afterwards messages are pipelined inside a window.
+ * The leader's replication state for one follower. {@code match < next} always holds (S16). While probing, the leader
+ * sends one message at a time to find where the logs agree; afterwards it pipelines messages within a window.
  */
 final class Progress {
     private static final int KEPT_MAX = 16;
@@ -159,8 +159,8 @@ final class Progress {
     }
 
     /**
-     * Whether an acknowledgement may be from before a loss (B35). One without a request tells of a snapshot, so of
-     * nothing but what is committed.
+     * Whether an acknowledgement may predate a loss of the follower's data. One without a request id reports a
+     * snapshot, and so covers only committed entries.
      */
     boolean isOutdated(long request) {
         return request != 0 && request <= lostAt;
@@ -197,7 +197,7 @@ final class Progress {
     }
 
     private void check() {
-        Invariant.check(next > match, "S16", () -> "next " + next + " match " + match + " of " + peer);
-        Invariant.check(inflightBytes >= 0, "S22", () -> "bytes in flight " + inflightBytes + " to " + peer);
+        Invariant.check(next > match, "S16", () -> "next index " + next + " is not above match index " + match + " for peer " + peer);
+        Invariant.check(inflightBytes >= 0, "S22", () -> "negative bytes in flight: " + inflightBytes + " for peer " + peer);
     }
 }

@@ -1,14 +1,14 @@
 package io.muster.raft;
 
 /**
- * How a group falls silent in which nobody wants anything. When its followers hold and know everything, a leader asks
- * them in its heartbeats to rest; once all have agreed whose nodes are in contact, and they are a majority with it,
- * there are no more heartbeats. From then on the nodes tell whether their peers live ({@link Input.PeerSilent} and the
- * news of connections), for all groups together. Whatever needs the group wakes it, and nothing but the absence of
- * heartbeats and timeouts depends on it: no vote, no commit, no read and no lease.
+ * Stops the heartbeats of an idle group. When its followers hold all entries and know the commit index, the leader
+ * proposes in its heartbeats to quiesce. Heartbeats stop once all connected followers have agreed and form a majority
+ * with the leader. From then on, node-level failure detection covers all groups together ({@link Input.PeerSilent} and
+ * connection events). Any use of the group wakes it. Quiescence affects only heartbeats and timeouts: no vote, commit,
+ * read or lease depends on it.
  *
- * <p>News may be lost, so whoever is woken by something else than the leader tells the leader, and no silence lasts for
- * ever.
+ * <p>Notifications can be lost, so a follower that is woken by anything but the leader informs the leader, and every
+ * quiescent period has a time limit.
  */
 final class Quiescence {
     private final ReplicaState state;

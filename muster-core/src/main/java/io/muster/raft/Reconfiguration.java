@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members of a group, one change at a time: a joint configuration first, in which old and new voters decide
- * together, and when that is committed the new one alone (thesis, section 4.3). It lives as long as the leadership; a
- * change that another leader has begun is ended by whoever leads then.
+ * Runs membership changes on the leader by joint consensus, one at a time (Raft thesis, section 4.3). It appends a
+ * joint configuration and, once that is committed, the new configuration. An instance lasts for one leadership; a new
+ * leader completes a change that its predecessor started.
  */
 final class Reconfiguration {
     private final ReplicaState state;

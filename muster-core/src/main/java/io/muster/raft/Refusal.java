@@ -1,16 +1,16 @@
 package io.muster.raft;
 
-/** Why something that was asked for was not taken. Always definite: nothing was appended for it. */
+/** The reason why a replica rejected a request. A refusal is always definite: nothing was appended. */
 public sealed interface Refusal {
     /**
-     * Another replica leads, or nobody does.
+     * This replica is not the leader.
      *
      * @param leader node key of the leader, 0 if unknown
      */
     record NotLeader(long leader) implements Refusal {}
 
     /**
-     * This leader knows that it cannot reach a majority now.
+     * The leader cannot currently reach a majority.
      *
      * @param reachable voters that it reaches, itself included
      * @param needed voters that make a majority
@@ -18,14 +18,14 @@ public sealed interface Refusal {
     record NoQuorum(int reachable, int needed) implements Refusal {}
 
     /**
-     * Too much is waiting to be committed or read.
+     * Too many entries or reads are pending.
      *
      * @param limit name of the limit that was hit
      */
     record Overloaded(String limit) implements Refusal {}
 
     /**
-     * The entry would exceed the largest size that log and wire carry.
+     * The entry exceeds the maximum size of the log and wire formats.
      *
      * @param bytes size of the refused payload
      * @param max largest payload
@@ -33,21 +33,21 @@ public sealed interface Refusal {
     record TooLarge(int bytes, int max) implements Refusal {}
 
     /**
-     * The leadership is being handed over; whoever leads next takes it.
+     * A leadership transfer is in progress. The next leader can accept the request.
      *
      * @param target node key of the next leader
      */
     record HandingOver(long target) implements Refusal {}
 
     /**
-     * The members are being changed, or this leader does not know yet whether they are: one change at a time.
+     * A membership change is in progress, or the leader cannot yet rule one out. Only one change may run at a time.
      *
-     * @param index entry of the configuration that is not settled
+     * @param index index of the pending configuration entry
      */
     record ChangePending(long index) implements Refusal {}
 
     /**
-     * A node cannot vote before it holds the log.
+     * A node cannot become a voter until it has caught up with the log.
      *
      * @param member its key
      * @param held last index that it is known to hold
@@ -56,9 +56,9 @@ public sealed interface Refusal {
     record NotCaughtUp(long member, long held, long needed) implements Refusal {}
 
     /**
-     * What was asked for makes no sense here.
+     * The requested change is invalid.
      *
-     * @param why in words
+     * @param why a description of the reason
      */
     record BadChange(String why) implements Refusal {}
 

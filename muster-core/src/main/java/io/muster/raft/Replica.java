@@ -4,9 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of one group, as a function: {@link #step} takes what happened and says what to do. The contract with the
- * driver stands in the description of this package. This class holds the rules that are common to all roles: terms,
- * votes, and what a broken invariant leads to. Confined to the thread that drives it.
+ * The Raft state machine of one member of one group: {@link #step} takes an input and produces effects. The package
+ * documentation describes the contract with the driver. This class holds the rules common to all roles: terms, votes,
+ * and halting on a violated invariant. It is confined to the thread that drives it.
  */
 public final class Replica {
     private final ReplicaState state;

@@ -1,17 +1,17 @@
 package io.muster.raft;
 
 /**
- * What a replica is told about itself.
+ * The fixed settings of a replica.
  *
  * @param self own node key, not 0
  * @param group group id
- * @param members who they are before the first configuration that log or snapshot holds; {@link Membership#NONE} for a
- *     node that nobody has taken in yet
- * @param timing when to beat and to campaign
- * @param limits bounds of what is in flight
- * @param seed start of this replica's own randomness
- * @param witness whether this node keeps the log alone and no state. It leads only while somebody who could lead lacks
- *     entries that this log holds, takes nothing new into the log then, and its driver has to hand over as soon as
+ * @param members the membership that applies before the first configuration in the log or snapshot;
+ *     {@link Membership#NONE} for a node that has not been admitted yet
+ * @param timing heartbeat and election timing
+ * @param limits flow-control limits
+ * @param seed seed of this replica's random numbers
+ * @param witness whether this node keeps only the log and no state. A witness leads only while a node that could lead
+ *     lacks entries of its log. It then accepts no proposals, and its driver must transfer leadership as soon as
  *     possible
  */
 public record ReplicaConfig(
@@ -25,7 +25,7 @@ public record ReplicaConfig(
     /** Checks that the node has a key. */
     public ReplicaConfig {
         if (self == 0) {
-            throw new IllegalArgumentException("node key 0 means nobody");
+            throw new IllegalArgumentException("node key must not be 0, which means no node");
         }
     }
 

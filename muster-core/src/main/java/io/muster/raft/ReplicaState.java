@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica keeps in every role: term, vote, log, commit index, and the clock. The roles change it through methods
- * that uphold its invariants. Separate from {@link Replica}, which holds the rules that are common to all roles.
+ * The state that a replica keeps in every role: term, vote, log, commit index and clock. The roles change it through
+ * methods that check its invariants. The rules common to all roles are in {@link Replica}.
  */
 final class ReplicaState {
     /** A tick long before any other. */
@@ -82,13 +82,13 @@ final class ReplicaState {
         Invariant.check(
                 log.base().index() <= covered.index(),
                 "S13",
-                () -> "the log begins behind " + log.base() + ", but the newest snapshot ends at " + covered.index());
+                () -> "the log starts after " + log.base() + ", but the newest snapshot ends at " + covered.index());
     }
 
     /** A replica and its effects belong together: what is held back there depends on this replica's writes. */
     void bind(Effects buffer) {
         if (bound && buffer != effects) {
-            throw new IllegalArgumentException("each step of a replica needs the same Effects");
+            throw new IllegalArgumentException("every step of a replica must use the same Effects instance");
         }
         bound = true;
         effects = buffer;
@@ -168,7 +168,7 @@ final class ReplicaState {
 
     /** Enters a later term without a vote. */
     void enterTerm(long newTerm) {
-        Invariant.check(newTerm > term, "S12", () -> "term " + newTerm + " after " + term);
+        Invariant.check(newTerm > term, "S12", () -> "new term " + newTerm + " is not above the current term " + term);
         term = newTerm;
         votedFor = 0;
         leader = 0;
@@ -183,7 +183,7 @@ final class ReplicaState {
         Invariant.check(
                 votedFor == 0 || votedFor == candidate,
                 "S12",
-                () -> "vote of term " + term + " for " + candidate + " after " + votedFor);
+                () -> "vote in term " + term + " for " + candidate + " after a vote for " + votedFor);
         if (votedFor != candidate) {
             votedFor = candidate;
             saveHardState();
@@ -219,7 +219,7 @@ final class ReplicaState {
     /** The newest durable snapshot; there is one whenever the log does not begin at 1. */
     SnapshotMark snapshot() {
         if (snapshot == null) {
-            throw new InvariantViolation("S13", "the log begins behind " + log.base() + " and there is no snapshot");
+            throw new InvariantViolation("S13", "the log starts after " + log.base() + " and there is no snapshot");
         }
         return snapshot;
     }
@@ -229,7 +229,7 @@ final class ReplicaState {
         Invariant.check(
                 taken.last().index() <= feed.applied(),
                 "S13",
-                () -> "snapshot of " + taken.last() + ", applied up to " + feed.applied());
+                () -> "snapshot ends at " + taken.last() + ", but entries are applied only up to " + feed.applied());
         if (taken.last().index() < snapshotIndex()) {
             return;
         }
@@ -298,7 +298,7 @@ final class ReplicaState {
 
     /** Cuts a suffix that differs from the leader's log; what is committed never goes (S14). */
     void truncate(long from) {
-        Invariant.check(from > commit, "S14", () -> "truncation from " + from + " but committed up to " + commit);
+        Invariant.check(from > commit, "S14", () -> "truncation from index " + from + ", but the log is committed up to " + commit);
         log.truncateFrom(from);
         configurations.truncated(from);
         long sequence = effects.nextSequence();
@@ -310,7 +310,7 @@ final class ReplicaState {
     void commitTo(long index) {
         if (index > commit) {
             Invariant.check(
-                    index <= log.lastIndex(), "S13", () -> "commit " + index + " above last index " + log.lastIndex());
+                    index <= log.lastIndex(), "S13", () -> "commit index " + index + " is above the last index " + log.lastIndex());
             commit = index;
         }
         applyMore();

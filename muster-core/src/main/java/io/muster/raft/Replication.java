@@ -6,7 +6,10 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the followers' logs in line with the leader's: probes, pipelines, goes back quickly when logs differ. */
+/**
+ * Replicates the leader's log to its followers: probes for the matching index, pipelines appends, and backtracks
+ * quickly when logs diverge.
+ */
 final class Replication {
     /** A probe carries few bytes: it may be thrown away. */
     private static final int PROBE_BYTES = 16 << 10;

@@ -1,7 +1,7 @@
 package io.muster.raft;
 
 /**
- * Bounds of what is in flight.
+ * Flow-control and size limits of a replica.
  *
  * @param appendBytes most bytes in one append message; a larger single entry still travels alone
  * @param inflightMessages most unacknowledged append messages to one follower

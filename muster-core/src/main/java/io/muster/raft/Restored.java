@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found on stable storage when the node started.
+ * The state recovered from stable storage when a node starts.
  *
  * @param hardState newest term, vote and commit hint; the hint may be old, even below the base of the log
  * @param terms terms of all entries of the log, from which its base and its last index follow
- * @param configs the {@link EntryKind#CONFIG} entries that the log holds, in order: who votes must be known before
- *     anything is read back or applied. Only those that the snapshot does not cover are kept, and none if the log does
- *     not hold the last entry of the snapshot
+ * @param configs the {@link EntryKind#CONFIG} entries of the log, in order; the voters must be known before any entry
+ *     is read or applied. Only entries that the snapshot does not cover are kept, and none if the log does not hold the
+ *     last entry of the snapshot
  * @param snapshot newest durable snapshot, null if there is none
  */
 public record Restored(
@@ -28,7 +28,7 @@ public record Restored(
         long before = terms.base().index();
         for (Entry config : configs) {
             if (config.kind() != EntryKind.CONFIG || config.index() <= before || !terms.holds(config.id())) {
-                throw new IllegalArgumentException("no configuration of this log, or out of order: " + config);
+                throw new IllegalArgumentException("entry is not a configuration of this log, or is out of order: " + config);
             }
             before = config.index();
         }
@@ -45,7 +45,7 @@ public record Restored(
     }
 
     /**
-     * What was found where nothing was ever compacted.
+     * Creates the state of a log without a snapshot.
      *
      * @param hardState newest term, vote and commit hint
      * @param terms terms of all entries of the log
@@ -56,17 +56,17 @@ public record Restored(
     }
 
     /**
-     * The same with a snapshot.
+     * Returns a copy with the given snapshot.
      *
      * @param found newest durable snapshot, null if there is none
-     * @return what log and snapshots hold together
+     * @return the combined state of log and snapshot
      */
     public Restored with(@Nullable SnapshotMark found) {
         return new Restored(hardState, terms, configs, found);
     }
 
     /**
-     * The state of a new node.
+     * Returns the state of a new node.
      *
      * @return an empty log and no term
      */

@@ -1,15 +1,15 @@
 package io.muster.raft;
 
-/** The part that a replica plays in its group now. */
+/** The current role of a replica in its group. */
 public enum Role {
-    /** Takes entries from a leader, or waits for one. */
+    /** Accepts entries from a leader, or waits for one. */
     FOLLOWER,
-    /** Asks for pre-votes or votes. */
+    /** Requests pre-votes or votes. */
     CANDIDATE,
-    /** Orders the log of its term. */
+    /** Appends and replicates the entries of its term. */
     LEADER,
-    /** Receives the log without a vote. */
+    /** Receives the log but does not vote. */
     LEARNER,
-    /** Follows and votes, and holds the log without the state. */
+    /** Votes and stores the log, but keeps no state machine. */
     WITNESS
 }

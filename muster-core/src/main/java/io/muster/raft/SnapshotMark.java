@@ -1,17 +1,17 @@
 package io.muster.raft;
 
 /**
- * What a snapshot stands for.
+ * Identifies a snapshot by its last entry and the membership at that entry.
  *
- * @param last last entry whose effect is in it
- * @param members payload of the newest {@link EntryKind#CONFIG} entry up to there, so that a log that begins behind the
- *     snapshot still knows who votes (S19)
+ * @param last last entry that the snapshot includes
+ * @param members payload of the newest {@link EntryKind#CONFIG} entry up to {@code last}, so that the voters are still
+ *     known after the log is compacted (S19)
  */
 public record SnapshotMark(EntryId last, Payload members) {
-    /** Checks that it covers something. */
+    /** Checks that the snapshot covers at least one entry. */
     public SnapshotMark {
         if (last.index() < 1) {
-            throw new IllegalArgumentException("a snapshot of nothing");
+            throw new IllegalArgumentException("a snapshot must cover at least one entry");
         }
     }
 }

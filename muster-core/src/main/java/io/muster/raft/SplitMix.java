@@ -1,6 +1,6 @@
 package io.muster.raft;
 
-/** Seeded random numbers (SplitMix64) that are part of a replica's state: the same inputs give the same draws. */
+/** A seeded random number generator (SplitMix64). It is part of a replica's state, so equal inputs give equal draws. */
 final class SplitMix {
     private long state;
 

@@ -3,7 +3,7 @@ package io.muster.raft;
 import java.util.List;
 
 /**
- * A look at a replica.
+ * A point-in-time view of a replica's state.
  *
  * @param role current role
  * @param term current term
@@ -12,18 +12,18 @@ import java.util.List;
  * @param applied highest index that the state machine has reported as applied
  * @param durable highest index that is durable here
  * @param last last index of the log
- * @param leaderCommit highest commit index that the leader of this term has told, on the leader its own
- * @param quorumContact tick of the last proof that the leader reaches a majority: on a leader its own count, on a
- * follower
- *     the last message from the leader; negative if there was none, and a tick yet to come while the group is silent,
- *     since its nodes are in contact
- * @param membership who the members are by the newest configuration in the log, committed or not
+ * @param leaderCommit highest commit index announced by the leader of this term; on the leader, its own
+ * @param quorumContact tick of the last evidence that the leader reaches a majority: the leader's own count, or on a
+ *     follower the last message from the leader; negative if there was none; a future tick while the group is
+ *     quiescent, since its nodes are in contact
+ * @param membership the newest configuration in the log, committed or not
  * @param membershipIndex index of that configuration, 0 if it never was an entry
- * @param committed who the members are by the newest configuration that is known to be committed
+ * @param committed the newest configuration known to be committed
  * @param snapshot index of the last entry that the newest durable snapshot covers, 0 if there is none
- * @param successor node key to whom a leader is handing over, 0 if to nobody: meanwhile it takes no writes
- * @param backlog what is begun here and not finished
- * @param peers what a leader knows about the others; empty elsewhere
+ * @param successor node key of the target of a leadership transfer, 0 if there is none; the leader accepts no writes
+ *     during a transfer
+ * @param backlog work that this replica has started and not finished
+ * @param peers the leader's view of the other members; empty on other roles
  */
 public record Status(
         Role role,

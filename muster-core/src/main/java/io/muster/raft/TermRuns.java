@@ -3,9 +3,9 @@ package io.muster.raft;
 import java.util.Arrays;
 
 /**
- * The term of every index of the log, as runs of equal terms: a log has far fewer terms than entries, so the term of
- * any entry is known without reading it. A log begins behind its <i>base</i>, the last entry that a snapshot covers:
- * the base itself is still known, nothing below it is. Not thread-safe.
+ * The term of every log index, stored as runs of equal terms. A log has far fewer terms than entries, so any term can
+ * be looked up without reading the entry. A log starts after its <i>base</i>, the last entry that a snapshot covers.
+ * The term of the base is known; earlier terms are not. Not thread-safe.
  */
 public final class TermRuns {
     // starts[i] is the first index of run i, terms[i] its term; both rise strictly. Run 0 begins with the base, which
@@ -16,11 +16,11 @@ public final class TermRuns {
     private int count = 1;
     private long lastIndex;
 
-    /** An empty log that begins at index 1. */
+    /** Creates an empty log that starts at index 1. */
     public TermRuns() {}
 
     /**
-     * A copy that later changes do not touch.
+     * Returns an independent copy.
      *
      * @return the copy
      */
@@ -34,16 +34,16 @@ public final class TermRuns {
     }
 
     /**
-     * The entry behind which the log begins.
+     * Returns the entry after which the log starts.
      *
-     * @return {@link EntryId#ZERO} if the log holds everything from its first entry on
+     * @return {@link EntryId#ZERO} if the log has never been compacted
      */
     public EntryId base() {
         return new EntryId(starts[0], terms[0]);
     }
 
     /**
-     * Last index of the log.
+     * Returns the last index of the log.
      *
      * @return index of the base if the log is empty
      */
@@ -52,7 +52,7 @@ public final class TermRuns {
     }
 
     /**
-     * Last entry of the log.
+     * Returns the id of the last entry of the log.
      *
      * @return the base if the log is empty
      */
@@ -67,9 +67,9 @@ public final class TermRuns {
      * @param term not below the term of the last entry
      */
     public void add(long index, long term) {
-        Invariant.check(index == lastIndex + 1, "S3", () -> "entry " + index + " after " + lastIndex);
+        Invariant.check(index == lastIndex + 1, "S3", () -> "entry " + index + " does not follow the last index " + lastIndex);
         long lastTerm = terms[count - 1];
-        Invariant.check(term >= lastTerm && term > 0, "S3", () -> "term " + term + " after " + lastTerm);
+        Invariant.check(term >= lastTerm && term > 0, "S3", () -> "term " + term + " is invalid after term " + lastTerm);
         if (term > lastTerm) {
             if (count == starts.length) {
                 starts = Arrays.copyOf(starts, count * 2);
@@ -88,12 +88,12 @@ public final class TermRuns {
      * @param index the new last index, not below the present one
      */
     public void extendTo(long index) {
-        Invariant.check(index >= lastIndex, "S3", () -> "entries up to " + index + " after " + lastIndex);
+        Invariant.check(index >= lastIndex, "S3", () -> "new last index " + index + " is below the last index " + lastIndex);
         lastIndex = index;
     }
 
     /**
-     * Removes everything from an index on.
+     * Removes the entry at an index and all later entries.
      *
      * @param from first removed index, above the base
      */
@@ -110,20 +110,19 @@ public final class TermRuns {
     }
 
     /**
-     * Whether {@link #startAt} would keep the entries behind a new base: they belong to the same history only if this
-     * log holds that entry, with that term.
+     * Returns whether the log contains an entry with this index and term. Only then does {@link #startAt} keep the
+     * entries after it, because they belong to the same history.
      *
      * @param base the new base
-     * @return false if they would go
+     * @return false if {@code startAt} would discard all entries
      */
     public boolean holds(EntryId base) {
         return termAt(base.index()) == base.term();
     }
 
     /**
-     * Lets the log begin behind another entry. Everything up to it goes. What comes after it stays if the log
-     * {@linkplain #holds holds} that entry; else the log was another one, and is empty now with the base as its last
-     * entry.
+     * Moves the base of the log and removes all entries up to it. Later entries are kept if the log {@linkplain #holds
+     * holds} the new base. Otherwise the log has diverged and becomes empty, with the base as its last entry.
      *
      * @param base the new base, not before the present one
      */
@@ -131,7 +130,7 @@ public final class TermRuns {
         Invariant.check(
                 base.index() > starts[0] || base.equals(base()),
                 "S14",
-                () -> "the log shall begin behind " + base + ", but a snapshot covers up to " + base());
+                () -> "cannot start the log after " + base + ": a snapshot covers up to " + base());
         if (holds(base)) {
             int run = runOf(base.index());
             count -= run;
@@ -146,18 +145,19 @@ public final class TermRuns {
     }
 
     /**
-     * Term of an entry.
+     * Returns the term of an entry.
      *
      * @param index any index
-     * @return its term, also that of the base; 0 for index 0 of a log that was never compacted; -1 for an index that
-     *     the log does not know, below the base too, so that it matches nothing
+     * @return the term of the entry or the base; 0 for index 0 of a log that was never compacted; -1, which matches no
+     *     term, for an unknown index, including one below the base
      */
     public long termAt(long index) {
         return index < starts[0] || index > lastIndex ? -1 : terms[runOf(index)];
     }
 
     /**
-     * Where two logs may still agree: the last entry at or below an index whose term is not above a term.
+     * Finds the last entry at or below an index whose term does not exceed a given term. This is the last point at
+     * which two logs may agree.
      *
      * @param index upper bound of the index
      * @param term upper bound of the term

@@ -3,22 +3,22 @@ package io.muster.raft;
 import java.util.List;
 
 /**
- * An effect that changes stable storage. The writes of a replica are numbered 1, 2, 3, ... and must become durable in
- * that order; {@link Input.Persisted} reports by number. Because a number is never reused, a late report for entries
- * that were overwritten meanwhile cannot be mistaken for one about their successors (etcd's append ABA race).
+ * An effect that changes stable storage. The writes of a replica are numbered from 1 and must become durable in that
+ * order; {@link Input.Persisted} reports them by number. Numbers are never reused, so a late report for overwritten
+ * entries cannot be mistaken for a report about their replacements (etcd's append ABA race).
  */
 public sealed interface Write extends Effect {
     /**
-     * Group whose storage changes.
+     * Returns the group whose storage changes.
      *
      * @return the group id
      */
     int group();
 
     /**
-     * Number of this write.
+     * Returns the sequence number of this write.
      *
-     * @return from 1, rising by one
+     * @return a number that starts at 1 and increases by one
      */
     long sequence();
 
@@ -42,7 +42,7 @@ public sealed interface Write extends Effect {
     record SaveHardState(int group, long sequence, HardState state) implements Write {}
 
     /**
-     * Removes the entries from an index on.
+     * Removes the entry at an index and all later entries.
      *
      * @param from first removed index
      * @param term term of the leader whose log differs
@@ -50,9 +50,8 @@ public sealed interface Write extends Effect {
     record TruncateSuffix(int group, long sequence, long from, long term) implements Write {}
 
     /**
-     * Lets the log begin behind an entry that a durable snapshot covers. What becomes of the entries is the rule of
-     * {@link TermRuns#startAt}: it follows from this record and the log alone, so that storage and replay need to be
-     * told nothing else.
+     * Compacts the log up to an entry that a durable snapshot covers. {@link TermRuns#startAt} defines which entries
+     * remain. The result depends only on this record and the log, so storage and replay need no other information.
      *
      * @param base last entry that the snapshot covers
      */

@@ -7,9 +7,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Who decides in a group: its voters, and while the membership changes also those before the change. Then each of the
- * two sets needs a majority of its own, so that no decision of the old members can miss one of the new (joint
- * consensus; thesis, section 4.3). Immutable.
+ * The immutable set of voters that decides in a group, including the outgoing voters during joint consensus. A joint
+ * decision needs a majority of each set, so the quorums of the old and new members always intersect (Raft thesis,
+ * section 4.3).
  */
 public final class Electorate {
     private final VoterSet voters;

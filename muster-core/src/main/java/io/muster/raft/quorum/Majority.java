@@ -1,6 +1,6 @@
 package io.muster.raft.quorum;
 
-/** The highest value that a majority has reached: the heart of commit and of read confirmation. */
+/** Computes the highest value that a majority has reached, for commit and for read confirmation. */
 public final class Majority {
     private Majority() {}
 

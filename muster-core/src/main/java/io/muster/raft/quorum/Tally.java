@@ -2,7 +2,7 @@ package io.muster.raft.quorum;
 
 import java.util.TreeMap;
 
-/** Votes of one election round: each voter counts once, and only voters count. Not thread-safe. */
+/** Counts the votes of one election round. Only voters count, each once. Not thread-safe. */
 public final class Tally {
     private final Electorate electorate;
     private final TreeMap<Long, Boolean> answers = new TreeMap<>();

@@ -29,7 +29,7 @@ public final class VoterSet {
         }
         for (int i = 0; i < sorted.length; i++) {
             if (sorted[i] == 0 || (i > 0 && sorted[i] == sorted[i - 1])) {
-                throw new IllegalArgumentException("voter key " + sorted[i] + " is 0 or stands twice");
+                throw new IllegalArgumentException("voter key " + sorted[i] + " is 0 or is listed twice");
             }
         }
         return new VoterSet(sorted);

@@ -1,4 +1,9 @@
-/** Quorum arithmetic, provable by itself: it knows nothing of logs, terms or messages. */
+/**
+ * Quorum arithmetic, independent of logs, terms and messages.
+ *
+ * <p>This package is internal: it may change in any release. The unstable scenario kit of {@code muster-testing}
+ * exposes {@code Electorate} and {@code VoterSet}.
+ */
 @NullMarked
 package io.muster.raft.quorum;
 
