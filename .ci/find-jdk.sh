@@ -1,4 +1,4 @@
-# Sourced by the gate and by the example: finds a JDK for Maven and for the nodes.
+# Finds a JDK for Maven and for the nodes. Sourced by the build and example scripts.
 
 # Prints the feature version of the JDK in directory $1, or 0 if there is no JDK.
 feature() {
@@ -7,7 +7,7 @@ feature() {
     echo "${version:-0}"
 }
 
-# Prints the newest JDK >= 21 in the usual places; JAVA_HOME wins if it is new enough.
+# Prints JAVA_HOME if it is a JDK >= 21, otherwise the newest such JDK in the usual locations.
 find_jdk() {
     local home best= newest=20 version
     if [ -n "${JAVA_HOME:-}" ] && [ "$(feature "$JAVA_HOME")" -ge 21 ]; then
@@ -20,7 +20,7 @@ find_jdk() {
         on_path=$(dirname "$(dirname "$(readlink -f "$on_path")")")
     fi
     shopt -s nullglob
-    # Names such as JAVA_21_HOME and JAVA_HOME_21_X64, as build services set them.
+    # Variables such as JAVA_21_HOME and JAVA_HOME_21_X64, which CI services set.
     for home in $(compgen -e | grep -E '^(JAVA|JDK).*HOME' || true); do
         set -- "$@" "${!home}"
     done

@@ -1,7 +1,7 @@
 /*
- * Makes the threads of a JVM late, at random, where they hand work to each other: when one wakes, has woken another,
- * has sent or has forced. A test that passes only because one thread is usually faster than another then fails often,
- * not once a month. See .ci/shake. Linux with glibc 2.36 or later.
+ * Delays JVM threads at random where they pass work to each other: after waking, signalling, writing or an fsync.
+ * A test that passes only because one thread is usually faster than another then fails often instead of rarely.
+ * See .ci/shake. Requires Linux with glibc 2.36 or later.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -18,10 +18,10 @@
     static __typeof__(name) *real; \
     if (!real) real = dlsym(RTLD_NEXT, #name)
 
-/* Well below the shortest election timeout of the tests: leaders are late, not lost. */
+/* Well below the shortest election timeout of the tests, so that a delay does not cause an election. */
 enum { LONGEST_MICROS = 16000 };
 
-/* To hold up one of these holds up all threads alike, which changes no order. */
+/* Delaying a VM thread delays all threads equally, which changes no ordering. */
 static int belongs_to_the_vm(void) {
     static const char *const prefixes[] = {"VM ", "GC ", "G1 ", "C1 ", "C2 "};
     char name[16];
@@ -32,7 +32,7 @@ static int belongs_to_the_vm(void) {
     return 0;
 }
 
-/* Microseconds to lose now. A thread loses a fifth of its time at most, so that a busy one still gets its work done. */
+/* Returns the delay in microseconds. A thread loses at most a fifth of its time, so a busy one still progresses. */
 static long delay(void) {
     static __thread long spared_until;
     static __thread unsigned seed;
@@ -42,7 +42,7 @@ static long delay(void) {
     if (!seed) seed = time.tv_nsec;
     if (now < spared_until || rand_r(&seed) % 3 || belongs_to_the_vm()) return 0;
     long micros = LONGEST_MICROS >> rand_r(&seed) % 5;
-    /* What it has not lost lately it may lose now, in a row. */
+    /* Unused delay budget accumulates up to a limit, which allows several delays in a row. */
     long saved = now - 5 * LONGEST_MICROS;
     spared_until = (spared_until > saved ? spared_until : saved) + 5 * micros;
     return micros;

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Starts a cluster of the example on this machine: run.sh [nodes], three by default. Ctrl-C stops it cleanly.
-# HTTP listens on 8081, 8082, ...; the nodes talk on 9993, 9994, ...; data stays below target/cluster.
+# HTTP ports are 8081, 8082, ...; cluster ports are 9993, 9994, ...; data is kept in target/cluster.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -37,7 +37,7 @@ build() {
         || fail "the build failed, see above"
 }
 
-# Prints the body of http://127.0.0.1:$1$2; empty if nobody answers within two seconds.
+# Prints the response of http://127.0.0.1:$1$2, or nothing if there is none within two seconds.
 http() {
     timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1" && printf "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n" "$2" >&3 && cat <&3' \
         _ "$1" "$2" 2>/dev/null || true
@@ -75,7 +75,7 @@ await_ready() {
     for i in $(seq 1 "$nodes"); do
         until http $((http_base + i)) /health/ready | head -n 1 | grep -q ' 200'; do
             kill -0 "${pids[$((i - 1))]}" 2>/dev/null \
-                || fail "node n$i ended; the end of $data/n$i.log: $(echo; tail -n 15 "$data/n$i.log")"
+                || fail "node n$i exited; last lines of $data/n$i.log: $(echo; tail -n 15 "$data/n$i.log")"
             [ $SECONDS -lt $deadline ] \
                 || fail "node n$i is not ready after 60 s; see $data/n$i.log, or http://127.0.0.1:$((http_base + i))/health/ready"
             sleep 0.2
@@ -89,13 +89,13 @@ leader() {
         found=$(http $((http_base + i)) /muster/status | grep -o '"leaderId":"[^"]*"' | cut -d'"' -f4) || true
         [ -n "$found" ] && echo "$found" && return
     done
-    echo nobody
+    echo none
 }
 
 build
 for i in $(seq 1 "$nodes"); do
     for port in $((http_base + i)) $((cluster_base + i)); do
-        port_taken "$port" && fail "port $port is in use: stop what listens there, then start again"
+        port_taken "$port" && fail "port $port is in use: stop the process that listens on it, then try again"
     done
 done
 mkdir -p "$data"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The lock-free parts under jcstress: races.sh [options of jcstress]. Without options a quick run of three minutes.
-# Ends with 1 if anything was seen that must not be.
+# Tests the lock-free classes with jcstress: races.sh [jcstress options]. The default is a quick three-minute run.
+# Exits with 1 if a forbidden outcome was observed.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Accounts whose sum no transfer changes. */
+/** Replicated bank accounts. Transfers never change the total balance. */
 @Replicated
 public class Bank {
     private final Map<String, Long> balances = new TreeMap<>();
     private long total;
 
-    /** Opens an account; false if it exists. A sum that overflows changes nothing and reaches the caller. */
+    /** Opens an account; returns false if it exists. If the total would overflow, throws and changes nothing. */
     @Write
     public boolean open(String account, long balance) {
         if (balances.containsKey(account)) {
@@ -24,10 +24,10 @@ public class Bank {
         return true;
     }
 
-    /** Moves money; false, and nothing moved, if an account is missing or the balance does not suffice. */
+    /** Transfers money; returns false and changes nothing if an account is missing or the balance is too low. */
     @Write
     public boolean transfer(String from, String to, long amount) {
-        // decide first, then change: an exception in between would leave half a transfer
+        // Validate before changing state: an exception in between would leave half a transfer.
         Long source = balances.get(from);
         if (source == null || !balances.containsKey(to) || source < amount) {
             return false;
@@ -37,13 +37,13 @@ public class Bank {
         return true;
     }
 
-    /** Balance of an account, empty if it does not exist. */
+    /** Returns the balance of an account, or empty if it does not exist. */
     @Read
     public Optional<Long> balance(String account) {
         return Optional.ofNullable(balances.get(account));
     }
 
-    /** Sum of all balances. */
+    /** Returns the sum of all balances. */
     @Read
     public long total() {
         return total;

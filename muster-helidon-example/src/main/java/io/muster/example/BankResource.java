@@ -13,13 +13,13 @@ import jakarta.ws.rs.core.Response;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A bank by HTTP. */
+/** REST resource for {@link Bank}. */
 @ApplicationScoped
 @Path("/bank")
 public class BankResource {
     private final Bank bank;
 
-    /** Gets the replicated bean. */
+    /** Creates the resource with the injected replicated bean. */
     @Inject
     public BankResource(Bank bank) {
         this.bank = bank;
@@ -32,7 +32,7 @@ public class BankResource {
         long balance = Rest.number(Rest.body(text), "balance", 0);
         return Rest.write(null, () -> bank.open(id, balance))
                 ? Rest.json(201, "id", id, "balance", balance)
-                : Rest.json(409, "message", "account \"" + id + "\" exists");
+                : Rest.json(409, "message", "account \"" + id + "\" already exists");
     }
 
     /** Reads an account. */
@@ -44,7 +44,7 @@ public class BankResource {
                 .orElseGet(() -> Rest.json(404, "message", "no account \"" + id + "\""));
     }
 
-    /** Moves money, once per key if the caller gives one. */
+    /** Transfers money. Requests with the same idempotency key are applied once. */
     @POST
     @Path("/transfers")
     public Response transfer(@Nullable String text, @HeaderParam("Idempotency-Key") @Nullable String key) {
@@ -55,7 +55,7 @@ public class BankResource {
         return Rest.json(200, "ok", Rest.write(key, () -> bank.transfer(from, to, amount)));
     }
 
-    /** Sum of all accounts. */
+    /** Returns the sum of all balances. */
     @GET
     @Path("/total")
     public Response total(@QueryParam("consistency") @Nullable String consistency) {

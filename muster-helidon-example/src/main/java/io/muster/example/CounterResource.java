@@ -11,19 +11,19 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Response;
 import org.jspecify.annotations.Nullable;
 
-/** Counters by HTTP. */
+/** REST resource for {@link Counters}. */
 @ApplicationScoped
 @Path("/counters/{name}")
 public class CounterResource {
     private final Counters counters;
 
-    /** Gets the replicated bean. */
+    /** Creates the resource with the injected replicated bean. */
     @Inject
     public CounterResource(Counters counters) {
         this.counters = counters;
     }
 
-    /** Adds to a counter, once per key if the caller gives one. */
+    /** Adds to a counter. Requests with the same idempotency key are applied once. */
     @POST
     @Path("/add")
     public Response add(

@@ -6,12 +6,12 @@ import io.muster.cdi.Write;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counters that start at zero. */
+/** Replicated counters that start at zero. */
 @Replicated
 public class Counters {
     private final Map<String, Long> values = new HashMap<>();
 
-    /** Adds to a counter and returns its new value; an overflow changes nothing and reaches the caller. */
+    /** Adds to a counter and returns its new value. On overflow, throws and changes nothing. */
     @Write
     public long add(String name, long delta) {
         long value = Math.addExact(values.getOrDefault(name, 0L), delta);
@@ -19,7 +19,7 @@ public class Counters {
         return value;
     }
 
-    /** The newest value that any member has acknowledged. */
+    /** Returns the value of a counter. By default the read sees every acknowledged write. */
     @Read
     public long value(String name) {
         return values.getOrDefault(name, 0L);

@@ -17,13 +17,13 @@ import jakarta.ws.rs.core.Response;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values by HTTP. */
+/** REST resource for {@link KvStore}. */
 @ApplicationScoped
 @Path("/kv/{key}")
 public class KvResource {
     private final KvStore store;
 
-    /** Gets the replicated bean. */
+    /** Creates the resource with the injected replicated bean. */
     @Inject
     public KvResource(KvStore store) {
         this.store = store;
@@ -52,7 +52,7 @@ public class KvResource {
                 .orElseGet(() -> missing(key));
     }
 
-    /** Changes a value if it is the expected one. */
+    /** Sets a value if the current value is the expected one. */
     @POST
     @Path("/cas")
     public Response compareAndSet(@PathParam("key") String key, @Nullable String text) {
@@ -61,7 +61,7 @@ public class KvResource {
         return Rest.json(200, "swapped", swap.swapped(), "value", swap.value());
     }
 
-    /** Adds an element to a comma-joined list. */
+    /** Appends an element to a comma-separated list. */
     @POST
     @Path("/append")
     @Consumes(MediaType.TEXT_PLAIN)

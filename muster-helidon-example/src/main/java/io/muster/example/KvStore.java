@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values with versions: a plain bean with a plain map, the same on every member. */
+/** A replicated key-value store with versions: an ordinary bean whose map is the same on every member. */
 @Replicated
 public class KvStore {
-    /** What a key holds: null once it was deleted, and the number of its changes, so that versions never go back. */
+    /** A value and its change count. A deleted key keeps a null value, so that its version never decreases. */
     public record Versioned(@Nullable String value, long version) {}
 
     /** Whether {@link #compareAndSet} made the update, and the value after the call. */
@@ -26,13 +26,13 @@ public class KvStore {
         return change(key, value);
     }
 
-    /** Removes a key; empty if it was not there. */
+    /** Removes a key and returns its new version, or empty if the key was absent. */
     @Write
     public Optional<Long> delete(String key) {
         return valueOf(key) == null ? Optional.empty() : Optional.of(change(key, null));
     }
 
-    /** Changes the value only if it is the expected one; null stands for a key that is not there. */
+    /** Sets a value if the current value is the expected one. Null expects an absent key. */
     @Write
     public Swap compareAndSet(String key, @Nullable String expect, String update) {
         boolean swapped = Objects.equals(valueOf(key), expect);
@@ -42,14 +42,14 @@ public class KvStore {
         return new Swap(swapped, valueOf(key));
     }
 
-    /** Adds an element to a list that is kept with commas between its elements, and returns the version. */
+    /** Appends an element to a comma-separated list and returns the new version. */
     @Write
     public long append(String key, String element) {
         String value = valueOf(key);
         return change(key, value == null ? element : value + "," + element);
     }
 
-    /** The newest value that any member has acknowledged, unless the caller is content with less. */
+    /** Returns the value of a key. The read is linearizable unless the caller selects a weaker consistency level. */
     @Read
     public Optional<Versioned> get(String key) {
         return Optional.ofNullable(values.get(key)).filter(found -> found.value() != null);

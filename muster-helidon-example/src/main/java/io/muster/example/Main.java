@@ -3,13 +3,13 @@ package io.muster.example;
 import io.helidon.microprofile.server.ServerCdiExtension;
 import jakarta.enterprise.inject.spi.CDI;
 
-/** Starts the service. What keeps it from starting is told in words instead of stack traces, and the exit code is 1. */
+/** Starts the service. If startup fails, prints the cause without a stack trace and exits with code 1. */
 public final class Main {
     private Main() {}
 
-    /** Starts; configuration comes from properties and the environment. */
+    /** Starts a node, configured by properties and environment variables. */
     public static void main(String[] args) {
-        String refusal = "HTTP cannot listen on server.host and server.port, see above";
+        String refusal = "the HTTP server cannot listen on server.host and server.port; see the log above";
         try {
             io.helidon.microprofile.cdi.Main.main(args);
             if (CDI.current()

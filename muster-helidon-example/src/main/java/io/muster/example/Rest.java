@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the three resources share: reading requests strictly, answering in JSON. */
+/** Helpers for the REST resources: strict request parsing and JSON responses. */
 final class Rest {
     private Rest() {}
 
-    /** An answer with a JSON object of these names and values, in turn. */
+    /** Builds a response with a JSON object from alternating names and values. */
     static Response json(int status, @Nullable Object... namesAndValues) {
         var body = Json.createObjectBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -45,7 +45,7 @@ final class Rest {
         return new BadRequestException(json(400, "message", message));
     }
 
-    /** Calls a write, once for all who use the key if there is one; what it cannot compute is the caller's mistake. */
+    /** Runs a write, at most once per idempotency key if one is given. An overflow or an invalid key yields 400. */
     static <T> T write(@Nullable String key, Supplier<T> write) {
         try {
             return CallOptions.optionalKey(key).call(write::get);
@@ -56,7 +56,7 @@ final class Rest {
         }
     }
 
-    /** Reads at the level of the query parameter, bounded ones a state of the last second. */
+    /** Runs a read at the requested consistency level. A bounded read may be up to one second stale. */
     static <T> T read(@Nullable String consistency, Supplier<T> read) {
         CallOptions options =
                 switch (consistency == null ? "linearizable" : consistency.toLowerCase(Locale.ROOT)) {
@@ -67,7 +67,7 @@ final class Rest {
                     case "local" -> CallOptions.reading(Consistency.LOCAL);
                     default ->
                         throw bad("consistency=" + consistency
-                                + " is no level: use linearizable, lease, session, bounded or local");
+                                + " is not a consistency level: use linearizable, lease, session, bounded or local");
                 };
         return options.call(read::get);
     }
@@ -75,8 +75,8 @@ final class Rest {
     static JsonObject body(@Nullable String text) {
         try (var reader = Json.createReader(new StringReader(text == null ? "" : text))) {
             return reader.readObject();
-        } catch (RuntimeException wrong) { // what is nested too deep is no JsonException
-            throw bad("the body is no JSON object: " + wrong.getMessage());
+        } catch (RuntimeException wrong) { // excessive nesting does not throw JsonException
+            throw bad("the body is not a JSON object: " + wrong.getMessage());
         }
     }
 
@@ -102,7 +102,7 @@ final class Rest {
                 return number.longValueExact();
             }
         } catch (ArithmeticException tooLarge) {
-            // the same answer as for any other wrong number
+            // Reported below like any other invalid number.
         }
         throw bad("\"" + name + "\" must be a whole number of at least " + least);
     }

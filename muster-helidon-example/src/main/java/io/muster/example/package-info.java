@@ -1,5 +1,7 @@
 /**
- * Three replicated beans behind REST, written as a user of Muster would write them.
+ * An example application: three replicated beans behind REST resources.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.example;
