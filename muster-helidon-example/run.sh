@@ -59,7 +59,7 @@ stop() {
     done
     kill -KILL "${pids[@]}" 2>/dev/null || true
     wait "${pids[@]}" 2>/dev/null || true
-    echo "Stopped. The data is kept in $data; the next start continues with it."
+    echo "Stopped. The data is kept in $data; the next start reuses it."
 }
 
 start_node() {

@@ -136,7 +136,7 @@ final class Follower implements RoleState {
         Invariant.check(
                 present < 0 || present == last.term(),
                 "S14",
-                () -> "snapshot ends at " + last + ", but the committed entry at that index has term " + present);
+                () -> "snapshot of " + last + " but committed is an entry of term " + present);
         verified = Math.max(verified, last.index());
         state.commitTo(last.index());
         state.effects.sendWhenDurable(

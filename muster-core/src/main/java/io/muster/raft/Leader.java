@@ -258,7 +258,7 @@ final class Leader implements RoleState {
             return;
         }
         Invariant.check(
-                state.log.termAt(index) == state.term(), "S8", () -> "commit by counting of index " + index + ", which is not from the current term " + state.term());
+                state.log.termAt(index) == state.term(), "S8", () -> "commit of " + index + " in term " + state.term());
         state.commitTo(index);
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= index) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;

@@ -41,7 +41,7 @@ final class LeadershipTransfer {
         // one that is about to lose its vote may be asked by name: it can be the only one who holds the log
         if (chosen == null || !state.electorate().contains(chosen.peer)) {
             return new Refusal.BadChange(
-                    wanted == 0 ? "no other voter can be reached" : "node " + wanted + " is not another voter");
+                    wanted == 0 ? "no other voter can be reached" : "node " + wanted + " is no other voter");
         }
         if (state.unreachable.contains(chosen.peer)) {
             return new Refusal.BadChange("node " + chosen.peer + " cannot be reached");

@@ -298,7 +298,7 @@ final class ReplicaState {
 
     /** Cuts a suffix that differs from the leader's log; what is committed never goes (S14). */
     void truncate(long from) {
-        Invariant.check(from > commit, "S14", () -> "truncation from index " + from + ", but the log is committed up to " + commit);
+        Invariant.check(from > commit, "S14", () -> "truncation from " + from + " but committed up to " + commit);
         log.truncateFrom(from);
         configurations.truncated(from);
         long sequence = effects.nextSequence();

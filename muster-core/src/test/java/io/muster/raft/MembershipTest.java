@@ -56,11 +56,11 @@ class MembershipTest {
     @Test
     void whatMakesNoSenseIsRefusedWithTheReason() {
         Membership three = Membership.ofVoters(1, 2, 3);
-        assertRefused("no member", three, change(9, Standing.GONE));
+        assertRefused("not a member", three, change(9, Standing.GONE));
         assertRefused("nothing would change", three, change(1, Standing.VOTER));
         assertRefused("twice", three, change(1, Standing.GONE), change(1, Standing.LEARNER));
         assertRefused("no voter would be left", Membership.ofVoters(1), change(1, Standing.LEARNER));
-        assertRefused("under way", three.with(List.of(change(1, Standing.GONE))), change(2, Standing.GONE));
+        assertRefused("in progress", three.with(List.of(change(1, Standing.GONE))), change(2, Standing.GONE));
     }
 
     private static void assertRefused(String why, Membership from, Change... changes) {

@@ -29,8 +29,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * What a cluster must do once its faults have ended: elect, answer, come to rest and agree (L1 to L9); and what must be
- * there in the end (O7, O10, S20, S22).
+ * Checks a cluster after its faults have ended. It must elect a leader, answer calls, settle and converge (L1 to L9),
+ * and its final state must be complete (O7, O10, S20, S22).
  */
 final class Aftermath {
     /** Shortest time under load, in microseconds. */
@@ -261,7 +261,7 @@ final class Aftermath {
     private static RunningNode running(SimNode node) {
         RunningNode running = node.node();
         if (running == null) {
-            throw new InvariantViolation("L3", node.name() + " should work, but does not run");
+            throw new InvariantViolation("L3", node.name() + " should be running, but is not");
         }
         return running;
     }

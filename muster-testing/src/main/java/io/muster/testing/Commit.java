@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** Which code ran, for reports: a seed means something only together with it. */
+/** Finds the Git commit under test for reports, because a seed is reproducible only on the same code. */
 final class Commit {
     private static final int SECONDS = 5;
 

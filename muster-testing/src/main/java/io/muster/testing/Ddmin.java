@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Delta debugging: looks for a small part of a list that still shows a failure, by leaving out ever smaller pieces.
- * What it ends with is minimal in that no single element can be left out.
+ * Delta debugging: reduces a list to a small sublist that still fails, by removing ever smaller chunks. No single
+ * element can be removed from the result.
  *
  * @param <T> type of the elements
  */

@@ -11,7 +11,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the faults that a failed {@link MusterTest} needs to fail, as {@link Minimiser} does for the swarm. */
+/** Minimises the faults of a failed {@link MusterTest}, as {@link Minimiser} does for a randomized run. */
 final class FaultSearch {
     /** Virtual time that a run may take beyond the failed one: it may wait for a fault that is left out. */
     private static final Duration OVERTIME = Duration.ofMinutes(2);
@@ -29,8 +29,8 @@ final class FaultSearch {
     private final Minimiser.Budget budget = Minimiser.Budget.DEFAULT;
     private final long deadline = System.nanoTime() + budget.time().toNanos();
     private @Nullable Repeated best;
-    private String obstacle = "run again, the test has not failed in the same way. Something in it does not come from"
-            + " the seed: real time, chance, static fields, or what another extension provides";
+    private String obstacle = "the test did not fail in the same way when rerun. Something in it does not depend on"
+            + " the seed alone: real time, randomness, static fields, or what another extension provides";
     private int runs;
 
     /**
@@ -67,19 +67,19 @@ final class FaultSearch {
                 Ddmin.search(numbers(whole), this::mattering, this::mayGoOn).end();
         Repeated least = best;
         if (least == null) {
-            return "not minimised: " + (mayGoOn() ? obstacle : "no run has ended in time");
+            return "not minimised: " + (mayGoOn() ? obstacle : "no run finished in time");
         }
         String verdict;
         if (least.faults.isEmpty()) {
             verdict =
-                    "it needs none, unless it asserts what a fault causes, or static fields or its arguments have kept"
-                            + " something of the first run";
+                    "no fault is needed, unless the test asserts the effect of a fault, or static fields " + "or its arguments kept"
+                            + " state from the first run";
         } else if (end == Ddmin.End.MINIMAL && mayGoOn()) {
             verdict = "none of them can be left out";
         } else {
-            verdict = "the budget was used up, it may be smaller still";
+            verdict = "the time budget ran out, so it may not be minimal";
         }
-        return "minimised to " + least.faults.size() + " of " + whole.faults().size() + " faults, by " + runs
+        return "minimised to " + least.faults.size() + " of " + whole.faults().size() + " faults in " + runs
                 + " runs: " + verdict + least.report;
     }
 

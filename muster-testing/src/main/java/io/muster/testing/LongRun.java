@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The swarm for as many simulated hours as are asked for, seed after seed, on several threads. Prints a line a minute,
- * and keeps a table of what has happened in a file, so that a run that is cut off has its table. Each failure is
- * made small in the end. As a program:
- * {@code java -cp ... io.muster.testing.LongRun SIMULATED_HOURS [FROM_SEED] [TABLE] [THREADS]}.
+ * Runs consecutive seeds of {@link SwarmRun} on several threads for a given number of simulated hours. It prints
+ * progress every minute and keeps a summary table in a file, so that an interrupted run still has one. Failures are
+ * minimised at the end. Usage: {@code java -cp ... io.muster.testing.LongRun SIMULATED_HOURS [FROM_SEED] [TABLE]
+ * [THREADS]}.
  */
 public final class LongRun {
     private static final int FAILURES_MAX = 3;
@@ -33,10 +33,10 @@ public final class LongRun {
 
     private LongRun(double hours, long from, int threads) {
         if (!(hours > 0 && hours <= 1_000_000)) {
-            throw new IllegalArgumentException(hours + " simulated hours: need more than 0, and at most 1000000");
+            throw new IllegalArgumentException(hours + " simulated hours: must be more than 0 and at most 1000000");
         }
         if (threads < 1) {
-            throw new IllegalArgumentException(threads + " threads: need 1 or more");
+            throw new IllegalArgumentException(threads + " threads: must be at least 1");
         }
         this.wantedMicros = (long) (hours * MICROS_AN_HOUR);
         this.from = from;
@@ -92,7 +92,7 @@ public final class LongRun {
             worker.join(LINE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while simulations run", e);
+            throw new IllegalStateException("interrupted while simulations were running", e);
         }
         return !worker.isAlive();
     }
@@ -128,7 +128,7 @@ public final class LongRun {
     private String progress() {
         return String.format(
                 Locale.ROOT,
-                "%.1f of %.1f simulated hours, %s, %d failures, %d simulated seconds a second of each of %d threads",
+                "%.1f of %.1f simulated hours, %s, %d failures, %d simulated seconds per second on each of %d threads",
                 (double) totals.simulatedMicros() / MICROS_AN_HOUR,
                 (double) wantedMicros / MICROS_AN_HOUR,
                 totals,
@@ -150,13 +150,13 @@ public final class LongRun {
     }
 
     private String table() {
-        StringBuilder text = new StringBuilder("| What | How often |\n|---|---|\n");
+        StringBuilder text = new StringBuilder("| Measure | Value |\n|---|---|\n");
         text.append(String.format("| first seed | %d |%n", from));
         text.append(String.format(
                 Locale.ROOT, "| simulated hours | %.1f |%n", (double) totals.simulatedMicros() / MICROS_AN_HOUR));
         text.append(String.format("| real seconds, %d threads | %,d |%n", threads, realSeconds()));
         text.append(String.format(
-                "| simulated seconds a second of each thread | %d |%n",
+                "| simulated seconds per second and thread | %d |%n",
                 totals.simulatedSeconds() / realSeconds() / threads));
         synchronized (failures) {
             text.append(String.format("| failures | %d |%n", failures.size()));
@@ -178,7 +178,7 @@ public final class LongRun {
      */
     public static void main(String[] arguments) {
         if (arguments.length < 1 || arguments.length > 4) {
-            System.err.println("need SIMULATED_HOURS [FROM_SEED] [TABLE] [THREADS]");
+            System.err.println("usage: LongRun SIMULATED_HOURS [FROM_SEED] [TABLE] [THREADS]");
             System.exit(2);
         }
         long from = arguments.length > 1 ? Long.parseLong(arguments[1]) : 0;
@@ -189,7 +189,7 @@ public final class LongRun {
         LongRun run = new LongRun(Double.parseDouble(arguments[0]), from, threads);
         run.run(table);
         System.out.print(run.table());
-        System.out.println("this table is in " + table);
+        System.out.println("table written to " + table);
         if (run.failed() > 0) {
             System.exit(1);
         }

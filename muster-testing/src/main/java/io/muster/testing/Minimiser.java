@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a failing seed small: runs it again with faults left out, with fewer callers and with an earlier end of the
- * faults, and keeps what still breaks the same invariant. First everything is left out, then whole kinds of faults,
- * then ever smaller pieces of what is left.
+ * Reduces a failing seed to a small reproduction. It reruns the seed with fewer faults, fewer callers and a shorter
+ * fault phase, and keeps each reduction that still violates the same invariant. It first removes all faults, then whole
+ * kinds of faults, then ever smaller chunks of the rest.
  */
 public final class Minimiser {
     /**
@@ -35,9 +35,9 @@ public final class Minimiser {
      */
     public record Minimised(Replay replay, List<Fault> faults, int before, SimFailure failure) {}
 
-    private static final String SPENT = "the budget was used up, it may be smaller still";
+    private static final String SPENT = "the time budget ran out, so it may not be minimal";
     private static final String NOT_REPEATED =
-            "THE SAME RUN ENDED OTHERWISE ANOTHER TIME: something in it is not drawn from the seed";
+            "NOT DETERMINISTIC: the same run ended differently when repeated; something in it " + "does not depend on the seed";
     private static final long[] EXTRA_MILLIS = {1, 250, 500, 1_000, 2_000, 4_000, 8_000};
 
     private final SwarmRun whole;
@@ -69,7 +69,7 @@ public final class Minimiser {
         return minimise(Replay.whole(seed), Budget.DEFAULT)
                 .<AssertionError>map(Minimised::failure)
                 .orElseGet(() -> new AssertionError(whole.getMessage()
-                        + "\nIT DID NOT FAIL ANOTHER TIME: something in it is not drawn from the seed"));
+                        + "\nNOT DETERMINISTIC: the run did not fail when repeated; something in it does not " + "depend on the seed"));
     }
 
     private Minimised search() {
@@ -169,7 +169,7 @@ public final class Minimiser {
         SwarmRun again = SwarmRun.attempt(replay);
         boolean same = again.failed().equals(whole.failed()) && again.micros() == best.micros();
         String summary = String.format(
-                "minimised to %d of %d faults, %d of %d callers and %d simulated ms, by %d runs in %d s: %s",
+                "minimised to %d of %d faults, %d of %d callers and %d simulated ms in %d runs and %d s: %s",
                 best.faults().size(),
                 whole.faults().size(),
                 best.clients(),

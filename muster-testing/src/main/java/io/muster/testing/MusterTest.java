@@ -9,9 +9,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs each test of a class on a cluster of its own: the application in one CDI container for each node, all in this
- * process and on the thread of the test, over a simulated network, simulated disks and virtual time. Everything random
- * comes from the seed, so a test that fails once fails again.
+ * Runs each test of a class on its own simulated cluster. Each node runs the application in its own CDI container. All
+ * nodes run in this process on the test thread, with a simulated network, simulated disks and virtual time. All
+ * randomness derives from the seed, so a failure is reproducible.
  *
  * <pre>{@code
  * @MusterTest(nodes = 3, seed = 42)
@@ -28,16 +28,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>With {@code @RepeatedTest(100)} instead of {@code @Test} each repetition has the next seed. A failure names its
- * seed; {@code -Dmuster.sim.seed=48} repeats that one.
+ * <p>With {@code @RepeatedTest(100)} instead of {@code @Test}, each repetition uses the next seed. A failure reports
+ * its seed; {@code -Dmuster.sim.seed=48} repeats that seed.
  *
- * <p>A test that fails after faults is run again with some of them left out, to tell which ones it needs: on new
- * instances of its class, with its {@code @BeforeEach} and {@code @AfterEach} methods, on another thread, for 60
- * seconds at most. {@code -Dmuster.sim.minimise=0} turns that off, for tests that change something outside of the
- * cluster.
+ * <p>A test that fails after faults is rerun with some faults omitted, to find the ones that cause the failure. The
+ * reruns use new instances of the test class, include its {@code @BeforeEach} and {@code @AfterEach} methods, run on
+ * another thread and take at most 60 seconds. Set {@code -Dmuster.sim.minimise=0} to disable them for tests with side
+ * effects outside the cluster.
  *
- * <p>Needs a CDI container for Java SE and a MicroProfile Config on the class path, such as Weld SE and SmallRye
- * Config, or Helidon MP, which brings both; its HTTP server does not start.
+ * <p>The class path must contain a CDI container for Java SE and a MicroProfile Config implementation, such as Weld SE
+ * and SmallRye Config. Helidon MP provides both; its HTTP server is not started.
  */
 @Documented
 @Inherited
@@ -46,29 +46,29 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SimExtension.class)
 public @interface MusterTest {
     /**
-     * How many nodes the cluster has; they are called {@code n1}, {@code n2} and so on.
+     * The number of nodes. They are named {@code n1}, {@code n2} and so on.
      *
      * @return 1 to 9
      */
     int nodes() default 3;
 
     /**
-     * What everything random comes from.
+     * The seed of all randomness in the simulation.
      *
      * @return any number
      */
     long seed() default 1;
 
     /**
-     * Classes of the application: replicated beans, and what they and the test need besides.
+     * The bean classes of the application: replicated beans and any others that they or the test need.
      *
-     * @return none to let the container look for beans as it does in production, and to add those that stand in the
-     *     test or are asked for by {@link OnNode}
+     * @return the classes; if empty, the container discovers beans as in production and adds those declared in the test
+     *     or requested with {@link OnNode}
      */
     Class<?>[] beans() default {};
 
     /**
-     * Configuration of all nodes beyond what the simulation sets: {@code "muster.write.timeout=5s"}.
+     * Additional configuration for all nodes, for example {@code "muster.write.timeout=5s"}.
      *
      * @return lines of {@code name=value}
      */

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Asks for a bean of the application on one node, in a parameter of a {@link MusterTest}:
+ * Injects the bean of one node into a parameter of a {@link MusterTest} method:
  *
  * <pre>{@code
  * @Test
@@ -17,17 +17,17 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>The reference belongs to the application as it was when the test began. After a crash or restart of its node ask
- * {@link Sim#bean} for a new one.
+ * <p>The reference belongs to the application instance that was running when the test began. After its node crashes or
+ * restarts, get a new reference from {@link Sim#bean}.
  */
 @Documented
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface OnNode {
     /**
-     * Which node.
+     * The id of the node.
      *
-     * @return such as {@code n1}
+     * @return an id such as {@code n1}
      */
     String value();
 }

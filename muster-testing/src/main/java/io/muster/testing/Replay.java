@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of a seed is run: the same text always means the same run.
+ * Selects the part of a seed to run. The same values always give the same run.
  *
  * @param seed the seed
- * @param faults numbers of the faults that happen; null for all that the seed has drawn
- * @param clients most callers; the seed may have drawn fewer
+ * @param faults numbers of the faults to inject; null for all faults of the seed
+ * @param clients maximum number of callers; the seed may choose fewer
  * @param faultMillis simulated time after which the faults end
  */
 public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients, long faultMillis) {
@@ -30,7 +30,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
     public Replay {
         faults = faults == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(faults));
         if (clients < 1) {
-            throw new IllegalArgumentException(CLIENTS + "=" + clients + ": at least 1 must call");
+            throw new IllegalArgumentException(CLIENTS + "=" + clients + ": must be at least 1");
         }
         if (faultMillis < 0 || faultMillis > LONGEST_MILLIS) {
             throw new IllegalArgumentException(MILLIS + "=" + faultMillis + ": must be 0 to " + LONGEST_MILLIS);
@@ -69,7 +69,7 @@ public record Replay(long seed, @Nullable SortedSet<Integer> faults, int clients
             for (String number : numbers.split(",", -1)) {
                 if (!number.matches("[1-9]\\d{0,8}")) {
                     throw new IllegalArgumentException(
-                            FAULTS + "=" + numbers + ": write numbers of faults with commas between, or " + NONE);
+                            FAULTS + "=" + numbers + ": expected comma-separated fault numbers, or " + NONE);
                 }
                 parsed.add(Integer.valueOf(number));
             }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
-/** The methods that JUnit has called for one test, so that they can be called again on another cluster. */
+/** Records the methods that JUnit invoked for one test, so that they can be invoked again on another cluster. */
 final class Rerun {
     private final ExtensionContext context;
     private final List<ReflectiveInvocationContext<Method>> steps = new ArrayList<>();

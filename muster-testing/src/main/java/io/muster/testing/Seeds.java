@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Many seeds of the swarm, on several threads; each simulation stays in one. As a program it runs any range of them:
+ * Runs a range of randomized simulations on several threads, each simulation on a single thread. Usage as a program:
  * {@code java -cp ... io.muster.testing.Seeds FROM COUNT [THREADS]}.
  */
 public final class Seeds {
@@ -22,18 +22,18 @@ public final class Seeds {
     private Seeds() {}
 
     /**
-     * Runs a range of seeds. Ends early when a few have failed, and makes these small. With
-     * {@code -Dmuster.sim.faults} and its like, which belong to one seed, runs that part of it.
+     * Runs a range of seeds. Stops early after a few failures and minimises them. {@code -Dmuster.sim.faults} and the
+     * related properties select a part of a single seed.
      *
      * @param from first seed
-     * @param count how many
-     * @param threads how many at a time
-     * @return what they gave
+     * @param count number of seeds
+     * @param threads number of threads
+     * @return the results
      */
     public static Seeds run(long from, long count, int threads) {
         boolean whole = Replay.asked(from).isWhole();
         if (!whole && count != 1) {
-            throw new IllegalArgumentException(Replay.asked(from) + ": part of one seed, but " + count + " are to run");
+            throw new IllegalArgumentException(Replay.asked(from) + ": these properties select part of one seed, but " + count + " seeds were requested");
         }
         Seeds seeds = new Seeds();
         AtomicLong next = new AtomicLong(from);
@@ -55,7 +55,7 @@ public final class Seeds {
             worker.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while simulations run", e);
+            throw new IllegalStateException("interrupted while simulations were running", e);
         }
     }
 
@@ -76,7 +76,7 @@ public final class Seeds {
                 add(seed, failure);
             } catch (RuntimeException | Error broken) {
                 String repeat = "\nrepeat with: " + Replay.asked(seed).command();
-                add(seed, new AssertionError("seed " + seed + " broke the simulator: " + broken + repeat, broken));
+                add(seed, new AssertionError("seed " + seed + " crashed the simulator: " + broken + repeat, broken));
             }
             seed = next.getAndIncrement();
         }
@@ -96,16 +96,16 @@ public final class Seeds {
     }
 
     /**
-     * Trace hash of each seed that passed.
+     * Returns the trace hash of each seed that passed.
      *
-     * @return by seed
+     * @return the hashes by seed
      */
     public SortedMap<Long, Long> hashes() {
         return new TreeMap<>(hashes);
     }
 
     /**
-     * What was found.
+     * Returns the failures.
      *
      * @return empty if every seed passed
      */
@@ -114,7 +114,7 @@ public final class Seeds {
     }
 
     /**
-     * What happened how often in all seeds.
+     * Returns the event counts, summed over all seeds.
      *
      * @return the counts
      */
@@ -123,7 +123,7 @@ public final class Seeds {
     }
 
     /**
-     * Simulated time of all seeds.
+     * Returns the total simulated time of all seeds.
      *
      * @return seconds
      */
@@ -139,7 +139,7 @@ public final class Seeds {
     /**
      * Runs a range of seeds and prints the trace hash of each.
      *
-     * @param arguments first seed, number of seeds, and perhaps number of threads
+     * @param arguments first seed, number of seeds, and optionally the number of threads
      */
     public static void main(String[] arguments) {
         int threads = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 1;

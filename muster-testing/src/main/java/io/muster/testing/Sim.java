@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of a {@link MusterTest}: breaks and mends it, and lets virtual time pass.
+ * Controls the simulated cluster of a {@link MusterTest}: injects faults, heals them and advances virtual time.
  *
  * <pre>{@code
  * String leader = sim.leader();
@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * sim.checkLinearizable();
  * }</pre>
  *
- * <p>Time passes in the methods of this class that say so and in blocking calls of beans, and never otherwise. From the
- * first entry on it is checked that all replicas compute the same; the call during which they turn out to differ fails,
- * with the name of the bean, the entry and the nodes. All invariants of Raft are checked as well.
+ * <p>Time advances only in blocking calls to beans and in the methods of this class that say so. From the first entry
+ * on, the simulation checks that all replicas compute the same results and state. If they diverge, the current call
+ * fails with the name of the bean, the entry and the nodes. All Raft invariants are checked as well.
  *
- * <p>To be used on the thread of the test, like all beans of its applications.
+ * <p>Use this class and all beans of its applications only on the test thread.
  */
 public final class Sim implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -62,13 +62,13 @@ public final class Sim implements AutoCloseable {
 
     private Sim(Replay replay, int nodes, Beans beans, Map<String, String> config, Supplier<String> command) {
         if (nodes < 1 || nodes > NODES_MAX) {
-            throw new IllegalArgumentException(nodes + " nodes: a cluster of a test has 1 to " + NODES_MAX);
+            throw new IllegalArgumentException(nodes + " nodes: a test cluster must have 1 to " + NODES_MAX);
         }
         this.replay = replay;
         schedule = replay.schedule();
         world = new SimWorld(
                 replay.seed(), SimOptions.THREE_NODES.withNodes(nodes).withGroups(0), (node, group) -> {
-                    throw new IllegalStateException("only applications start nodes here");
+                    throw new IllegalStateException("in this simulation, nodes are started only by their applications");
                 });
         this.command = command;
         this.settings = Settings.ofTest(config);
@@ -78,12 +78,13 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster without JUnit: for loops over many seeds. {@link MusterTest} does this for each test.
+     * Starts a cluster without JUnit, for example in a loop over seeds. {@link MusterTest} does this for each test.
      *
-     * @param seed what everything random comes from; {@code -Dmuster.sim.seed} takes its place, to repeat a failure
-     * @param nodes how many, 1 to 9
-     * @param beans classes of the application; none to let the container look for them
-     * @return the cluster, all applications started; {@link #close} compares what is still on its way to followers
+     * @param seed seed of all randomness; {@code -Dmuster.sim.seed} overrides it to repeat a failure
+     * @param nodes number of nodes, 1 to 9
+     * @param beans bean classes of the application; none to let the container discover them
+     * @return the cluster, with all applications started; {@link #close} also compares entries that are still being
+     *     replicated
      */
     public static Sim open(long seed, int nodes, Class<?>... beans) {
         Sim sim = open(
@@ -111,43 +112,43 @@ public final class Sim implements AutoCloseable {
     private Machine machine(String node) {
         Machine machine = machines.get(node);
         if (machine == null) {
-            throw new IllegalArgumentException("there is no node '" + node + "', only " + machines.keySet());
+            throw new IllegalArgumentException("unknown node '" + node + "'; the nodes are " + machines.keySet());
         }
         return machine;
     }
 
     /**
-     * All nodes.
+     * Returns the ids of all nodes.
      *
-     * @return {@code n1}, {@code n2} and so on, whether they run or not
+     * @return {@code n1}, {@code n2} and so on, whether running or not
      */
     public List<String> nodes() {
         return List.copyOf(machines.keySet());
     }
 
     /**
-     * A bean of the application on a node.
+     * Returns a bean of the application on a node.
      *
      * @param <T> its type
      * @param node such as {@code n1}
      * @param type class or interface of the bean
-     * @return a reference, good until the node crashes or restarts
-     * @throws IllegalStateException if the node does not run
+     * @return a reference that is valid until the node crashes or restarts
+     * @throws IllegalStateException if the node is not running
      */
     public <T> T bean(String node, Class<T> type) {
         return machine(node).bean(type);
     }
 
     /**
-     * Waits until a node leads the first group and a majority follows it.
+     * Waits until the first group has a leader that a majority follows.
      *
-     * @return its name
+     * @return the id of the leader
      */
     public String leader() {
         await("a leader that a majority follows", () -> leading() != null);
         String leader = leading();
         if (leader == null) {
-            throw new IllegalStateException("the leader was there a moment ago");
+            throw new IllegalStateException("the leader disappeared after it was found");
         }
         return leader;
     }
@@ -174,9 +175,8 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Takes the power of a node away. Its application is gone with all references to its beans, and calls
-     * that were under way end with an unknown outcome; writes that were not forced to its disk are kept, lost or torn,
-     * as the seed says.
+     * Simulates a power failure on a node. Its application ends, references to its beans become invalid, and calls in
+     * flight end with an unknown outcome. The seed decides whether writes that were not fsynced are kept, lost or torn.
      *
      * @param node such as {@code n1}
      */
@@ -185,7 +185,7 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Starts the application of a node on what its disk has kept. If it runs, it is stopped in order before.
+     * Starts the application of a node from the data on its disk. A running node is first shut down gracefully.
      *
      * @param node such as {@code n1}
      */
@@ -211,7 +211,7 @@ public final class Sim implements AutoCloseable {
         }
     }
 
-    /** Starts the applications of all nodes that do not run. */
+    /** Starts the applications of all nodes that are not running. */
     public void restartAll() {
         for (Machine machine : machines.values()) {
             if (!machine.node().running()) {
@@ -221,7 +221,7 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Cuts a node off from all others, silently and in both directions, until {@link #heal}.
+     * Silently drops all traffic between a node and the other nodes until {@link #heal}.
      *
      * @param node such as {@code n1}
      */
@@ -230,8 +230,8 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Cuts some nodes off from all others, silently and in both directions, until {@link #heal}. Among themselves they
-     * talk on.
+     * Silently drops all traffic between some nodes and the other nodes until {@link #heal}. Nodes on the same side can
+     * still communicate.
      *
      * @param side one side of the partition
      */
@@ -255,11 +255,10 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Cuts one direction: what one node sends no longer reaches the other, silently, until {@link #heal}. The other
-     * direction still works.
+     * Silently drops the traffic from one node to another until {@link #heal}. The opposite direction still works.
      *
-     * @param from the node that is not heard
-     * @param to the node that hears nothing of it
+     * @param from the sender
+     * @param to the receiver
      */
     public void cut(String from, String to) {
         int sender = machine(from).node().index();
@@ -268,26 +267,26 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Stops all threads of a node for a while, as SIGSTOP, a long garbage collection or a frozen virtual machine does.
-     * It notices nothing of it and goes on afterwards where it was; its connections stay. No time passes in this call.
+     * Suspends all threads of a node, like SIGSTOP, a long garbage collection or a frozen virtual machine. The node
+     * keeps its connections and later resumes without being notified. This call does not advance time.
      *
      * @param node such as {@code n1}
-     * @param time how long, from now on
+     * @param time duration of the pause, starting now
      */
     public void pause(String node, Duration time) {
         SimNode paused = machine(node).node();
         fault("pause " + node + " for " + time.toMillis() + " ms", () -> paused.pause(micros(time)));
     }
 
-    /** Mends the network. Nodes that have crashed stay down. */
+    /** Removes all network faults. Crashed nodes stay down. */
     public void heal() {
         world.network().heal();
     }
 
     /**
-     * Lets time pass.
+     * Advances virtual time.
      *
-     * @param time how much
+     * @param time the amount of time
      */
     public void advance(Duration time) {
         long end = world.scheduler().now() + micros(time);
@@ -299,7 +298,7 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * How much time has passed.
+     * Returns the elapsed virtual time.
      *
      * @return virtual time since the start of the cluster
      */
@@ -308,7 +307,7 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Lets time pass until a call has ended. Writes that return a stage can be under way together:
+     * Advances time until an asynchronous call completes. Writes that return a stage can be in flight concurrently:
      *
      * <pre>{@code
      * CompletionStage<Integer> one = here.addLater(1);
@@ -318,13 +317,13 @@ public final class Sim implements AutoCloseable {
      * }</pre>
      *
      * @param <T> type of the result
-     * @param call what a bean has returned
+     * @param call the stage that a bean returned
      * @return its result
-     * @throws RuntimeException what the call has ended with
+     * @throws RuntimeException the failure of the call
      */
     public <T extends @Nullable Object> T await(CompletionStage<T> call) {
         CompletableFuture<T> future = call.toCompletableFuture();
-        await("the end of a call", future::isDone);
+        await("a call to complete", future::isDone);
         try {
             return future.join();
         } catch (CompletionException e) {
@@ -347,9 +346,9 @@ public final class Sim implements AutoCloseable {
         }
     }
 
-    /** Waits until all nodes that run have applied the same log, and have therefore been compared. */
+    /** Waits until all running nodes have applied the same log, so that their states have been compared. */
     public void converge() {
-        await("equal logs on all nodes that run: heal the network before", () -> world.groups().stream()
+        await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
                 .allMatch(group -> converged(world.groups().indexOf(group))));
         check();
     }
@@ -368,12 +367,16 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Checks that one order explains everything that callers of beans have seen, on all nodes, from the start: each
-     * write was carried out once, at some moment between its call and its return, and gave its caller what it has
-     * computed; each linearizable read saw everything acknowledged before it began; what was refused for certain never
-     * happened. {@code LOCAL} reads promise less and are left out.
+     * Checks that all bean calls on all nodes since the start are linearizable:
      *
-     * <p>The order is that of the log, in which all replicas compute the same; so no model of the bean is needed.
+     * <ul>
+     *   <li>Each write was applied once, between its call and its return, and its caller received its result.
+     *   <li>Each linearizable read saw every write acknowledged before the read began.
+     *   <li>No write that failed definitely was applied.
+     * </ul>
+     *
+     * <p>{@code LOCAL} reads give weaker guarantees and are not checked. The check uses the order of the log, in which
+     * all replicas compute the same results, so it needs no model of the bean.
      *
      * @throws SimFailure with the calls that contradict each other
      * @throws IllegalStateException if no call was answered
@@ -415,10 +418,10 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * A hash over everything that has happened. Equal for equal seeds, as long as the application itself does nothing
-     * that depends on real time, other threads or chance before it calls a bean.
+     * Returns a hash of all events so far. Equal seeds give equal hashes, provided that the application's calls do not
+     * depend on real time, other threads or unseeded randomness.
      *
-     * @return 64 bits
+     * @return a 64-bit hash
      */
     public long traceHash() {
         return world.trace().hash();
@@ -445,10 +448,10 @@ public final class Sim implements AutoCloseable {
     }
 
     /**
-     * Ends all applications, as by a crash. A cluster of {@link #open} in which no invariant was broken gets a
-     * last second before, as that of a {@link MusterTest} does, so that the last entries are compared as well.
+     * Stops all applications as if by a crash. A cluster from {@link #open} with no violated invariant first runs for
+     * one more second, as in a {@link MusterTest}, so that the last entries are compared too.
      *
-     * @throws SimFailure if replicas turn out to differ; the applications are ended all the same
+     * @throws SimFailure if the replicas differ; the applications are stopped in any case
      */
     @Override
     public void close() {

@@ -26,8 +26,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated cluster for scripts: a test says what goes wrong and when, and what must come of it. All invariants and
- * the oracle of the callers are on. Nodes are numbered from 1, as their names {@code n1, n2, ...} say.
+ * A simulated cluster for hand-written scenarios, in which the test chooses the faults, their timing and the expected
+ * result. All invariant checkers and the client oracle are enabled. Nodes are numbered from 1 and named {@code n1, n2,
+ * ...}.
+ *
+ * <p>This class belongs to the scenario kit, which is unstable: it may change in any release.
  */
 public final class SimCluster {
     private static final long STEP_MILLIS = 5;
@@ -150,7 +153,7 @@ public final class SimCluster {
         await("a leader", 10_000, () -> agreed() != null);
         SimNode leader = agreed();
         if (leader == null) {
-            throw new IllegalStateException("the leader was there a moment ago");
+            throw new IllegalStateException("the leader disappeared after it was found");
         }
         return leader;
     }
@@ -185,7 +188,7 @@ public final class SimCluster {
      * @return who leads now, whatever others believe
      */
     public SimNode leaderOtherThan(SimNode old, long millis) {
-        await("another leader than " + old.name(), millis, () -> world.nodes().stream()
+        await("a leader other than " + old.name(), millis, () -> world.nodes().stream()
                 .anyMatch(node -> node != old && node.leads()));
         return world.nodes().stream()
                 .filter(node -> node != old && node.leads())

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
-/** What {@link MusterTest} does: a cluster before each test, its parameters, and where it is after a failure. */
+/**
+ * The JUnit extension behind {@link MusterTest}: starts a cluster before each test, resolves parameters, and attaches
+ * the cluster's state to a failure.
+ */
 final class SimExtension
         implements BeforeEachCallback,
                 AfterEachCallback,
@@ -75,7 +78,7 @@ final class SimExtension
         for (String line : lines) {
             int end = line.indexOf('=');
             if (end < 1) {
-                throw new IllegalArgumentException("@MusterTest(config = \"" + line + "\"): write name=value");
+                throw new IllegalArgumentException("@MusterTest(config = \"" + line + "\"): expected name=value");
             }
             config.put(line.substring(0, end).strip(), line.substring(end + 1).strip());
         }
@@ -133,7 +136,7 @@ final class SimExtension
         Sim sim = sim(context);
         if (sim == null) {
             throw new IllegalStateException(
-                    "only methods of a test have a cluster, not " + parameter.getDeclaringExecutable());
+                    "a cluster is available only in the methods of a test, not in " + parameter.getDeclaringExecutable());
         }
         Class<?> type = parameter.getParameter().getType();
         return parameter
@@ -156,7 +159,7 @@ final class SimExtension
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
         Sim sim = sim(context);
         if (sim != null && !(failure instanceof SimFailure)) {
-            failure.addSuppressed(new SimFailure(sim.report("where the cluster was"), failure));
+            failure.addSuppressed(new SimFailure(sim.report("state of the cluster at the failure"), failure));
         }
         throw failure;
     }

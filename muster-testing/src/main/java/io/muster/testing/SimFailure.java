@@ -2,7 +2,10 @@ package io.muster.testing;
 
 import io.muster.raft.InvariantViolation;
 
-/** A simulation found something: which invariant, how to see it again, and what happened last. */
+/**
+ * A failure found by a simulation. The message names the violated invariant, the command that reproduces it and the
+ * last events.
+ */
 public final class SimFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 
@@ -15,9 +18,9 @@ public final class SimFailure extends AssertionError {
     }
 
     /**
-     * What went wrong, short enough to compare two failures.
+     * Returns a short identifier by which two failures can be compared.
      *
-     * @return id of the broken invariant, such as {@code S7}, or the class of what was thrown
+     * @return id of the violated invariant, such as {@code S7}, or the class of the exception
      */
     public String id() {
         return id;

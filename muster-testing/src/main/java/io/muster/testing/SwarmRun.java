@@ -22,9 +22,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed of the swarm: a cluster drawn from the seed under a mix of faults drawn from it; then the faults end, a
- * random majority is healed, and must elect, answer and agree; at last everything that was ever acknowledged must be
- * there.
+ * One randomized simulation (swarm testing). The seed determines the cluster and the mix of faults. When the faults
+ * end, a random majority is healed and must elect a leader, answer calls and converge. Finally, every acknowledged
+ * write must be present.
  */
 public final class SwarmRun {
     private static final long LATEST_START = 5_000_000;
@@ -236,7 +236,7 @@ public final class SwarmRun {
      * @return what broke the run
      */
     Throwable broken() {
-        return Objects.requireNonNull(broken, "nothing went wrong");
+        return Objects.requireNonNull(broken, "the run did not fail");
     }
 
     /**

@@ -5,7 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How to run one test again. */
+/** Builds the Maven command that reruns one test. */
 public final class TestCommand {
     private static final String RUN = "mvn test -Dsurefire.failIfNoSpecifiedTests=false";
     private static final String VERIFY =

@@ -2,7 +2,7 @@ package io.muster.testing;
 
 import io.muster.testing.sim.Counts;
 
-/** What many seeds have given, summed up: it takes as much memory after a million seeds as after one. */
+/** Statistics summed over many seeds, in constant memory. */
 final class Totals {
     private final Counts counts = new Counts();
     private long seeds;
@@ -40,7 +40,7 @@ final class Totals {
         StringBuilder text = new StringBuilder();
         row(text, "seeds", seeds);
         row(text, "events", events);
-        row(text, "checks of invariants", checks);
+        row(text, "invariant checks", checks);
         counts.forEach((what, times) -> row(text, what, times));
         return text.toString();
     }
@@ -52,6 +52,6 @@ final class Totals {
     @Override
     public synchronized String toString() {
         return seeds + " seeds, " + simulatedSeconds() + " simulated seconds, " + events + " events, " + checks
-                + " checks of invariants";
+                + " invariant checks";
     }
 }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** O6: a key observed absent at a position is never shown, then or later, to have been written below it. */
+/** Checks O6: a key observed as absent at a log position is never shown to have been written before that position. */
 final class AbsentStaysAbsent implements CallChecker {
     private final WriteHistory history;
     private final Map<Integer, Long> absent = new HashMap<>();
@@ -36,7 +36,7 @@ final class AbsentStaysAbsent implements CallChecker {
         long position = absent.getOrDefault(effect.key(), 0L);
         if (known == null && effect.sets() && effect.index() <= position) {
             throw new InvariantViolation(
-                    id(), node.name() + " executes " + effect + ", but the key was seen absent at " + position);
+                    id(), node.name() + " applies " + effect + ", but the key was seen absent at " + position);
         }
     }
 }

@@ -5,7 +5,9 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 import org.jspecify.annotations.Nullable;
 
-/** S10: an acknowledgement leaves only when what it claims is durable and equal to what was asked for. */
+/**
+ * Checks S10: an acknowledgement is sent only when the acknowledged entries are durable and equal to those requested.
+ */
 final class AckDurable extends Checker {
     private static final int REQUESTS = 4096;
 

@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import java.util.function.IntToLongFunction;
 
 /**
- * O7: every acknowledged write, and every write that any read observed, survives to the final scan unless it was
+ * Checks O7: every acknowledged write, and every write that a read observed, survives to the final scan unless it was
  * overwritten.
  */
 final class AcknowledgedSurvive implements CallChecker {

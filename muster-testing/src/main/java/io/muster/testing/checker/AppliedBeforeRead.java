@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import io.muster.raft.InvariantViolation;
 
-/** RD3: a read runs only when its node has applied everything up to its read index. */
+/** Checks RD3: a read runs only when its node has applied everything up to its read index. */
 final class AppliedBeforeRead extends Checker {
     @Override
     public String id() {
@@ -13,7 +13,7 @@ final class AppliedBeforeRead extends Checker {
     public void reading(NodeView node, long index, long applied) {
         if (applied < index) {
             throw new InvariantViolation(
-                    id(), node.name() + " lets reads run that wait for " + index + ", but has applied " + applied);
+                    id(), node.name() + " runs reads with read index " + index + ", but has applied only " + applied);
         }
     }
 }

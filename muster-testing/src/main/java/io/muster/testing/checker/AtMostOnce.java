@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** O9: each command takes effect at most once, however often it is sent, and its repeated answers are equal. */
+/** Checks O9: each command takes effect at most once, however often it is sent, and its repeated results are equal. */
 final class AtMostOnce implements CallChecker {
     private record Answer(long index, long before) {}
 
@@ -20,7 +20,7 @@ final class AtMostOnce implements CallChecker {
     @Override
     public void executed(NodeView node, Effect effect, @Nullable Effect known) {
         if (known != null && known.index() != effect.index()) {
-            throw new InvariantViolation(id(), node.name() + " executes " + effect + ", it took effect as " + known);
+            throw new InvariantViolation(id(), node.name() + " applies " + effect + ", but it already took effect as " + known);
         }
     }
 

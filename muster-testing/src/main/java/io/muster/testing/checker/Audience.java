@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Who listens to one event of {@link Checker}, by the kind of what it is about. Whoever does not override the method,
- * or wants {@link Only} other kinds, is not called.
+ * The checkers that subscribe to one {@link Checker} event, indexed by the event's kind. A checker is skipped if it
+ * does not override the method or if its {@link Only} annotation excludes the kind.
  */
 final class Audience {
     private final Checker[] all;
@@ -28,7 +28,7 @@ final class Audience {
         try {
             return checker.getClass().getMethod(event, parameters);
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("a checker has no " + event, e);
+            throw new IllegalStateException("Checker has no method " + event, e);
         }
     }
 

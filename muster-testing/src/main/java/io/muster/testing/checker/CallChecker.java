@@ -5,8 +5,8 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An invariant of what callers see. It is told what they ask, what state machines do and what callers learn, and throws
- * {@link io.muster.raft.InvariantViolation} when a promise is broken.
+ * An invariant on client-visible behaviour. It is notified of requests, applied commands and responses, and throws
+ * {@link io.muster.raft.InvariantViolation} when a guarantee is violated.
  */
 interface CallChecker extends Invariant {
     /**

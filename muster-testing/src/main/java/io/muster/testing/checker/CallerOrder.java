@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * K9: the writes of one client take effect in the order in which it made them, except for one that it gave up without
- * knowing what became of it.
+ * Checks K9: the writes of one client take effect in the order in which it issued them, except for writes that it
+ * abandoned with an unknown outcome.
  */
 final class CallerOrder implements CallChecker {
     private final Set<Long> unknown = new HashSet<>();
@@ -36,7 +36,7 @@ final class CallerOrder implements CallChecker {
             throw new InvariantViolation(
                     id(),
                     "client " + effect.client() + " wrote " + effect.serial() + " before " + earlier
-                            + ", but they took effect the other way round");
+                            + ", but they took effect in the opposite order");
         }
     }
 }

@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import java.util.function.LongSupplier;
 
-/** L4: a fresh write and a fresh linearizable read are answered. */
+/** Checks L4: a new write and a new linearizable read are answered. */
 public final class CallsAnswered implements Goal {
     private final LongSupplier writes;
     private final LongSupplier reads;

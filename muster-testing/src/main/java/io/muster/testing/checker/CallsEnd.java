@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import java.util.function.BooleanSupplier;
 
-/** L5: every call ends, well or with a definite or unknown failure; none hangs. */
+/** Checks L5: every call completes, with success or with a definite or unknown failure. */
 public final class CallsEnd implements Goal {
     private final BooleanSupplier idle;
 

@@ -3,9 +3,9 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 
 /**
- * E8: nobody campaigns that knows of no vote of its own: its newest configuration is that of its newest snapshot or a
- * later one, and gives it a vote, or is not known to be committed. Who loses its vote may be the only one whose log
- * lets anybody win until then (thesis, section 4.2.2).
+ * Checks E8: a node campaigns only if it may be a voter. Its newest configuration must be no older than that of its
+ * newest snapshot, and must either make it a voter or not be known as committed. Until a demotion commits, the demoted
+ * node may be the only one whose log can win an election (Raft thesis, section 4.2.2).
  */
 final class CampaignByNewestConfig extends Checker {
     @Override
@@ -20,7 +20,7 @@ final class CampaignByNewestConfig extends Checker {
         boolean votes = node.before().membership().electorate().contains(node.key())
                 || node.before().membershipIndex() > node.before().commit();
         if (campaigns && (!votes || node.before().last() < node.before().snapshot())) {
-            throw new InvariantViolation(id(), node.name() + " campaigns by " + node.before());
+            throw new InvariantViolation(id(), node.name() + " campaigns although it is not eligible: " + node.before());
         }
     }
 }

@@ -9,9 +9,9 @@ import io.muster.raft.Write;
 import java.util.Set;
 
 /**
- * An invariant of replicas. It is told what happens and throws {@link io.muster.raft.InvariantViolation} when it is
- * broken. A step is told whole: its input, its writes and what it has led to, with nothing of another node in between.
- * A class, since hundreds of calls for each write go to many kinds of them, and those through an interface cost more.
+ * An invariant on replicas. It is notified of events and throws {@link io.muster.raft.InvariantViolation} when it is
+ * violated. The input, writes and result of a step are reported together, with no event of another node in between.
+ * This is a class because each write causes hundreds of megamorphic calls, which cost more through an interface.
  */
 public abstract class Checker implements Invariant {
     Checker() {}

@@ -11,7 +11,7 @@ import io.muster.raft.Write;
 import java.util.List;
 import java.util.Set;
 
-/** All invariants of one simulation, told together: each of them of what it has something to say to. */
+/** Dispatches the events of one simulation to all replica checkers that subscribe to them. */
 public final class Checkers extends Checker {
     private final List<Checker> all;
     private final Checker[] onStart;

@@ -5,10 +5,7 @@ import io.muster.testing.checker.WriteHistory.Effect;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 
-/**
- * Judges what callers saw: tells all invariants of callers together, O1 to O9 of the reliability page, and keeps the
- * history that they share. None of them searches.
- */
+/** Runs the client-side checkers O1 to O9 and keeps the write history that they share. None of them needs a search. */
 public final class ClientOracle {
     private final WriteHistory history = new WriteHistory();
     private final CallChecker[] all;

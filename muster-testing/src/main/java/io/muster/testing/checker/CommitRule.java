@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
-/** S8: by counting replicas, a leader commits only an entry of its own term. */
+/** Checks S8: a leader commits only entries of its own term by counting replicas. */
 final class CommitRule extends Checker {
     @Override
     public String id() {

@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
-/** S6: once any node has reported an index as committed, every node that reports it holds the same entry there. */
+/** Checks S6: all nodes that report an index as committed hold the same entry at it. */
 final class CommittedImmutable extends Checker {
     private final CommittedLog committed;
 

@@ -4,8 +4,8 @@ import io.muster.raft.EntryId;
 import java.util.Arrays;
 
 /**
- * What the cluster as a whole has committed: the longest log that any node ever reported as committed, and for each
- * index the term of the leader that committed it first. Shared by the checkers that compare nodes with it.
+ * The cluster-wide committed log: the longest log that any node has reported as committed, with the term of the leader
+ * that first committed each index. Checkers compare nodes against it.
  */
 public final class CommittedLog {
     private static final long NO_LEADER = Long.MAX_VALUE;

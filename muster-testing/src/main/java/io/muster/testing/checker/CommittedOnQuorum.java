@@ -5,8 +5,8 @@ import io.muster.raft.quorum.Electorate;
 import java.util.List;
 
 /**
- * S7: when a leader advances its commit index, a majority of the voters holds that entry on their disks; of both sets
- * of them while they change.
+ * Checks S7: when a leader advances its commit index, a majority of the voters holds that entry on disk. During joint
+ * consensus, a majority of both sets does.
  */
 final class CommittedOnQuorum extends Checker {
     private final List<? extends NodeView> nodes;

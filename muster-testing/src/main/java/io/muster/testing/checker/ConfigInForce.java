@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * S17: the configuration in force is the last one in the log, else that of the snapshot; it gives way when its entry is
- * cut off, and at most one is not committed.
+ * Checks S17: the effective configuration is the last one in the log, or else that of the snapshot. It is rolled back
+ * when its entry is truncated, and at most one configuration is uncommitted.
  */
 final class ConfigInForce extends Checker {
     /** A configuration of a log and where it stands. */
@@ -70,7 +70,7 @@ final class ConfigInForce extends Checker {
         Membership members = node.status().membership();
         if (index > node.journal().issued().last()) {
             throw new InvariantViolation(
-                    id(), node.name() + " goes by " + new Placed(index, members) + ", which its log does not hold");
+                    id(), node.name() + " uses configuration " + new Placed(index, members) + ", which its log does not hold");
         }
         Placed last = log.peekLast();
         boolean same = last != null && last.index == index && last.membership.equals(members);
@@ -79,7 +79,7 @@ final class ConfigInForce extends Checker {
         if (seen && !same) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " goes by " + new Placed(index, members) + ", but the last in its log is " + last);
+                    node.name() + " uses configuration " + new Placed(index, members) + ", but the last in its log is " + last);
         }
         if (!seen) {
             log.clear();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * S22: what is counted as under way is never negative, and 0 when everything is at rest: bytes, reads, messages and
- * writes of a replica, and what a leader has sent to those who work.
+ * Checks S22: in-flight counters are never negative, and are 0 when the cluster is idle. They count a replica's bytes,
+ * reads, messages and writes, and what a leader has sent to working followers.
  */
 final class CountersReturn extends Checker {
     @Override
@@ -35,7 +35,7 @@ final class CountersReturn extends Checker {
     }
 
     private InvariantViolation lessThanNothing(NodeView node) {
-        return new InvariantViolation(id(), node.name() + " has less than nothing under way: " + node.status());
+        return new InvariantViolation(id(), node.name() + " has a negative in-flight counter: " + node.status());
     }
 
     @Override
@@ -47,7 +47,7 @@ final class CountersReturn extends Checker {
             idle &= status.role() != Role.LEADER || reached || !working.contains(peer.peer());
         }
         if (!idle) {
-            throw new InvariantViolation(id(), node.name() + " is at rest, but something is under way: " + status);
+            throw new InvariantViolation(id(), node.name() + " is idle, but has work in flight: " + status);
         }
     }
 }

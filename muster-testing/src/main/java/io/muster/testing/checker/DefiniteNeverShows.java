@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * O8: a write of unknown outcome may appear later and is never assumed absent; one that failed for certain never
- * appears.
+ * Checks O8: a write that failed definitely never takes effect. A write of unknown outcome may take effect later and is
+ * never assumed absent.
  */
 final class DefiniteNeverShows implements CallChecker {
     private final WriteHistory history;
@@ -36,7 +36,7 @@ final class DefiniteNeverShows implements CallChecker {
     @Override
     public void executed(NodeView node, Effect effect, @Nullable Effect known) {
         if (definite.contains(effect.serial())) {
-            throw new InvariantViolation(id(), node.name() + " executes " + effect + ", reported as DEFINITE failure");
+            throw new InvariantViolation(id(), node.name() + " applies " + effect + ", reported as DEFINITE failure");
         }
     }
 

@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import java.util.Arrays;
 
-/** S20: state machines that have applied the same entries have the same digest. */
+/** Checks S20: state machines that have applied the same entries have the same digest. */
 public final class DigestEqual extends Checker {
     private static final long UNKNOWN = 0;
 

@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 import java.util.TreeMap;
 
-/** S1: in each term at most one node ever leads, over all restarts. */
+/** Checks S1: each term has at most one leader, across all restarts. */
 final class ElectionSafety extends Checker {
     private final TreeMap<Long, NodeView> leaders = new TreeMap<>();
 

@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import io.muster.raft.InvariantViolation;
 
-/** L2: once there is a leader and nothing breaks, at most three further changes of leaders happen in a group. */
+/** Checks L2: once a group has a leader and the faults have ended, the leader changes at most three more times. */
 public final class FewLeaders implements Invariant {
     private static final int CHANGES_MAX = 3;
 

@@ -5,9 +5,9 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 
 /**
- * S9: the commit index of a follower never exceeds what the leader of its term has told, nor the highest index that an
- * append or a snapshot of that term has shown to be equal to the leader's log. What a fetched snapshot covers is
- * committed, whoever leads by then.
+ * Checks S9: a follower's commit index never exceeds the one announced by the leader of its term. Nor does it exceed
+ * the highest index that an append or snapshot of that term has shown to match the leader's log. Entries covered by a
+ * fetched snapshot count as committed under any leader.
  */
 final class FollowerCommit extends Checker {
     private static final class Told {
@@ -93,7 +93,7 @@ final class FollowerCommit extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " follows in term " + node.status().term() + " and commits " + commit
-                            + ", but in term " + told.term + " the leader told commit " + told.commit
+                            + ", but in term " + told.term + " the leader announced commit " + told.commit
                             + " and its log is verified up to " + told.verified);
         }
     }

@@ -7,7 +7,7 @@ import io.muster.raft.Role;
 import java.util.HashMap;
 import java.util.Map;
 
-/** RD5: a follower read uses an index that it got from a leader whose term is at least the follower's. */
+/** Checks RD5: a follower read uses an index from a leader whose term is at least the follower's. */
 final class FollowerReadFromLeader extends Checker {
     private final Map<Long, Long> leaderOf = new HashMap<>();
 

@@ -1,6 +1,6 @@
 package io.muster.testing.checker;
 
-/** An invariant of liveness: something that must come true once the faults have ended. */
+/** A liveness invariant: a condition that must become true after the faults have ended. */
 public interface Goal extends Invariant {
     /**
      * What is waited for.

@@ -1,6 +1,8 @@
 package io.muster.testing.checker;
 
-/** A sentence of the reliability page that a class checks. A test holds classes, ids and the book's table together. */
+/**
+ * A documented invariant that a class checks. A test keeps the classes, the ids and the table of invariants consistent.
+ */
 public interface Invariant {
     /**
      * Which invariant this is.

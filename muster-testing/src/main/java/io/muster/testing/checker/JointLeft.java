@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import java.util.List;
 
-/** L6: a joint configuration is left, in every group. */
+/** Checks L6: every group eventually leaves a joint configuration. */
 public final class JointLeft implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
@@ -22,7 +22,7 @@ public final class JointLeft implements Goal {
 
     @Override
     public String what() {
-        return "the end of a change of the members";
+        return "the membership change to complete";
     }
 
     @Override

@@ -11,9 +11,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What one node has asked its storage to keep, and how much of that is durable: two logs and two hard states, the
- * second a little behind the first. It outlives crashes of its node, which is how it knows what a restart must find
- * again.
+ * Tracks what one node has asked its storage to write and how much of that is durable, as an issued and a durable copy
+ * of the log and hard state. It survives crashes of the node, so it knows what a restart must recover.
  */
 public final class Journal {
     private enum Kind {
@@ -244,7 +243,7 @@ public final class Journal {
                         "restart of " + node + " found " + text(found, state) + ", durable before the crash was "
                                 + before
                                 + " and no prefix of the " + possible
-                                + " writes under way leads there; all of them give "
+                                + " writes in flight produces that state; all of them together give "
                                 + text(durable, durableState));
             }
             apply(pending.removeFirst());
@@ -263,7 +262,7 @@ public final class Journal {
     }
 
     private static String text(Ledger log, HardState state) {
-        return "log behind " + log.base() + " up to " + log.idAt(log.last()) + " hash "
+        return "log after " + log.base() + " up to " + log.idAt(log.last()) + " hash "
                 + Long.toHexString(log.hashAt(log.last())) + " with " + state;
     }
 }

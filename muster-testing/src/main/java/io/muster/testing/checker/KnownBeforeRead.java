@@ -6,9 +6,9 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
 /**
- * RD6: between a restart and its first knowledge of the current commit index a node serves no read stronger than LOCAL.
- * What a leader has answered to a question of an earlier life is no such knowledge; that an entry of its own term is
- * committed is.
+ * Checks RD6: after a restart, a node serves no read stronger than LOCAL until it has learned the current commit index.
+ * A leader's reply to a request of an earlier incarnation does not count; a committed entry of the node's own term
+ * does.
  */
 final class KnownBeforeRead extends Checker {
     /** Questions of one life, whose numbers are close together, and the highest index that answered one of them. */
@@ -56,7 +56,7 @@ final class KnownBeforeRead extends Checker {
         if (lives.of(node).known < index) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " lets reads run at " + index + ", but since its start it was told of "
+                    node.name() + " runs reads at index " + index + ", but since its start it has learned of index "
                             + lives.of(node).known + " only");
         }
     }
@@ -68,7 +68,7 @@ final class KnownBeforeRead extends Checker {
                         == node.status().term();
         if (level != Consistency.LOCAL && !leads && lives.of(node).known < 0) {
             throw new InvariantViolation(
-                    id(), node.name() + " reads at level " + level + ", but has heard of no commit since its start");
+                    id(), node.name() + " reads at level " + level + ", but has learned no commit index since its start");
         }
     }
 }

@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 import io.muster.raft.Write;
 
-/** S2: while a node leads a term, it never removes or replaces an entry of its own log. */
+/** Checks S2: a leader never removes or replaces an entry of its own log. */
 final class LeaderAppendOnly extends Checker {
     @Override
     public String id() {
@@ -19,7 +19,7 @@ final class LeaderAppendOnly extends Checker {
                 && node.status().role() == Role.LEADER
                 && truncate.term() == node.status().term()) {
             throw new InvariantViolation(
-                    id(), node.name() + " leads term " + truncate.term() + " and cuts its log from " + truncate.from());
+                    id(), node.name() + " leads term " + truncate.term() + " and truncates its log from " + truncate.from());
         }
     }
 }

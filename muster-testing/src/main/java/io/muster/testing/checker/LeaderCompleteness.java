@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
-/** S4: a node that becomes leader of a term holds every entry that a leader of a lower term has committed. */
+/** Checks S4: a new leader holds every entry committed in an earlier term. */
 final class LeaderCompleteness extends Checker {
     private final CommittedLog committed;
 

@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.Role;
 import java.util.List;
 
-/** L1: a leader exists, in every group, and everybody follows it. */
+/** Checks L1: every group eventually has a leader that all nodes follow. */
 public final class LeaderFollowed implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
@@ -23,7 +23,7 @@ public final class LeaderFollowed implements Goal {
 
     @Override
     public String what() {
-        return "a leader that everybody follows";
+        return "a leader that all nodes follow";
     }
 
     @Override

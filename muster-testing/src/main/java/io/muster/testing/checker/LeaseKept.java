@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * RD4: a lease ends a fixed time after the sending of a round that a majority has heard, and inside that time no voter
- * that has heard it gives its vote away, to nobody and in no term, except to whom the leader itself has told to take
- * over: then its lease is over for good. Times are ticks of each node's own clock: that these differ is what the lease
- * is shorter for.
+ * Checks RD4: a lease ends a fixed time after the sending of a round that a majority received. Until then, no voter
+ * that received the round votes for any node in any term. The exception is a vote for the target of a leadership
+ * transfer, which ends the lease permanently. Times are ticks of each node's own clock; the lease is shortened to allow
+ * for their drift.
  */
 final class LeaseKept extends Checker {
     private record Round(long number, long tick) {}
@@ -165,10 +165,10 @@ final class LeaseKept extends Checker {
         if (sent == Long.MIN_VALUE || leader.now >= sent + timing(node).leaseTicks()) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " reads by a lease at tick " + leader.now + ", but "
+                    node.name() + " serves a lease read at tick " + leader.now + ", but "
                             + (sent == Long.MIN_VALUE
-                                    ? "a majority has heard of none"
-                                    : "the newest round that a majority has heard left it at " + sent));
+                                    ? "no majority has received a round"
+                                    : "the newest round that a majority received was sent at tick " + sent));
         }
     }
 }

@@ -6,9 +6,9 @@ import io.muster.raft.InvariantViolation;
 import java.util.Arrays;
 
 /**
- * Terms and chain hashes of a log, without the entries. The hash at an index covers everything up to it, so that two
- * logs with the same hash there hold the same prefix. What a snapshot covers stays part of it: no checker has to know
- * where a log begins. Separate from the production log because checkers must not trust what they check.
+ * The terms and chained hashes of a log, without the entries. The hash at an index covers all entries up to it, so
+ * equal hashes mean equal prefixes. Compacted entries are retained, so checkers need not know where a log starts. It
+ * shares no code with the production log, because checkers must not trust what they check.
  */
 public final class Ledger {
     private long[] terms = new long[256];
@@ -66,7 +66,7 @@ public final class Ledger {
         if (committed.termAt(next.index()) != next.term()) {
             throw new InvariantViolation(
                     "S14",
-                    "a log shall begin behind " + next + ", but " + committed.idAt(committed.last)
+                    "a log is compacted up to " + next + ", but " + committed.idAt(committed.last)
                             + " is the last entry that is committed anywhere");
         }
         if (termAt(next.index()) != next.term()) {

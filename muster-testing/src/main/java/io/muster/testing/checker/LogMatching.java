@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** S3: two logs that hold the same (index, term) hold the same entries up to it. */
+/** Checks S3: two logs that hold the same (index, term) are identical up to it. */
 final class LogMatching extends Checker {
     private static final long NONE = -1;
 

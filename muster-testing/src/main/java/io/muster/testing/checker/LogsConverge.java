@@ -3,7 +3,10 @@ package io.muster.testing.checker;
 import io.muster.raft.Status;
 import java.util.List;
 
-/** L3: all nodes that work reach equal logs, all of it committed and applied. Digests are compared then (S20). */
+/**
+ * Checks L3: all working nodes reach equal logs that are fully committed and applied. Their digests are then compared
+ * (S20).
+ */
 public final class LogsConverge implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 

@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import java.util.List;
 
-/** L8: who has lost his data, and his vote by that, votes again in every group. */
+/** Checks L8: a node that lost its data, and with it its vote, becomes a voter again in every group. */
 public final class LossMadeGood implements Goal {
     private final List<? extends List<? extends NodeView>> groups;
 
@@ -22,7 +22,7 @@ public final class LossMadeGood implements Goal {
 
     @Override
     public String what() {
-        return "the votes of those who have lost their data";
+        return "the nodes that lost their data to become voters again";
     }
 
     @Override

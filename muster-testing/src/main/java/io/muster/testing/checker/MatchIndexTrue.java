@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * S15: what a leader believes to be durable at a follower is durable there and equal to its own log. A leader that does
- * not know yet that a later term has begun is excused: the follower may have given up its entries since.
+ * Checks S15: the entries up to a leader's match index for a follower are durable on that follower and equal to the
+ * leader's. A leader that has not yet learned of a later term is exempt, because the follower may since have truncated
+ * its log.
  */
 final class MatchIndexTrue extends Checker {
     private final List<? extends NodeView> nodes;

@@ -6,8 +6,8 @@ import io.muster.raft.Status;
 import io.muster.raft.Write;
 
 /**
- * S12: term, vote within a term, commit, applied and snapshot index of a node never go back while it runs. What a
- * restart may forget is checked by {@link Journal#recovered}.
+ * Checks S12: a node's term, vote within a term, and commit, applied and snapshot indexes never go back while it runs.
+ * {@link Journal#recovered} checks what a restart may lose.
  */
 final class Monotonic extends Checker {
     @Override

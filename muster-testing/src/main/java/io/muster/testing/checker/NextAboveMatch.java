@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Status;
 import java.util.List;
 
-/** S16: what a leader sends next to a follower lies above what that follower holds, and not beyond the leader's log. */
+/** Checks S16: a follower's next index is above its match index and not beyond the leader's log. */
 final class NextAboveMatch extends Checker {
     @Override
     public String id() {
@@ -19,7 +19,7 @@ final class NextAboveMatch extends Checker {
             if (peer.next() <= peer.match() || peer.next() > node.status().last() + 1) {
                 throw new InvariantViolation(
                         id(),
-                        node.name() + " believes " + peer + ", its log ends at "
+                        node.name() + " has peer state " + peer + ", but its log ends at "
                                 + node.status().last());
             }
         }

@@ -6,9 +6,9 @@ import io.muster.raft.Message;
 import io.muster.raft.Write;
 
 /**
- * S21: a message of another group or for another node changes nothing. Clusters and former lives of a node are kept
- * apart before there is a message, by the handshake. One from a node that is no member counts: it may be one by a log
- * that is newer than the receiver's.
+ * Checks S21: a message for another group or node changes nothing. The handshake already excludes other clusters and
+ * earlier incarnations. A message from a non-member is processed, because the sender may be a member according to a
+ * newer log.
  */
 final class NoCrossTalk extends Checker {
     @Override
@@ -26,7 +26,7 @@ final class NoCrossTalk extends Checker {
     @Override
     public void writing(NodeView node, Write write) {
         if (foreign(node)) {
-            throw new InvariantViolation(id(), node.name() + " asks for " + write + " by " + node.given());
+            throw new InvariantViolation(id(), node.name() + " issues " + write + " in response to " + node.given());
         }
     }
 
@@ -35,7 +35,7 @@ final class NoCrossTalk extends Checker {
     public void stepped(NodeView node) {
         if (foreign(node) && !node.before().equals(node.status())) {
             throw new InvariantViolation(
-                    id(), node.name() + " went from " + node.before() + " to " + node.status() + " by " + node.given());
+                    id(), node.name() + " went from " + node.before() + " to " + node.status() + " in response to " + node.given());
         }
     }
 }

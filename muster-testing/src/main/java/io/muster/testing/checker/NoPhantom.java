@@ -5,7 +5,7 @@ import io.muster.testing.checker.WriteHistory.Effect;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** O1: every observed value maps to a write that was attempted. */
+/** Checks O1: every observed value comes from a write that was attempted. */
 final class NoPhantom implements CallChecker {
     private final WriteHistory history;
 
@@ -21,13 +21,13 @@ final class NoPhantom implements CallChecker {
     /** The text is made only if it is needed: there is one for each entry on each node. */
     private void demand(long serial, Supplier<String> what) {
         if (history.attempt(serial) == null) {
-            throw new InvariantViolation(id(), what.get() + ", but nobody asked for write " + serial);
+            throw new InvariantViolation(id(), what.get() + ", but no client issued write " + serial);
         }
     }
 
     @Override
     public void executed(NodeView node, Effect effect, @Nullable Effect known) {
-        demand(effect.serial(), () -> node.name() + " executes " + effect);
+        demand(effect.serial(), () -> node.name() + " applies " + effect);
     }
 
     @Override
@@ -40,12 +40,12 @@ final class NoPhantom implements CallChecker {
 
     @Override
     public void failed(long serial) {
-        demand(serial, () -> "a DEFINITE failure comes back");
+        demand(serial, () -> "a DEFINITE failure is returned");
     }
 
     @Override
     public void unknown(long serial) {
-        demand(serial, () -> "an UNKNOWN failure comes back");
+        demand(serial, () -> "an UNKNOWN failure is returned");
     }
 
     @Override

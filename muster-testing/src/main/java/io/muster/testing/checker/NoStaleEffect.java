@@ -8,9 +8,9 @@ import io.muster.raft.Status;
 import io.muster.raft.Write;
 
 /**
- * S23: no timer, I/O completion, reply or apply result of an earlier incarnation, term or stream changes state. A
- * replica is told of the time, the writes and the applied entries of its present life only, and whatever comes from a
- * lower term changes nothing, except that a candidate may be taught a term.
+ * Checks S23: no timer, I/O completion, reply or apply result of an earlier incarnation, term or stream changes state.
+ * A replica receives only the ticks, write reports and apply reports of its current incarnation. A message of a lower
+ * term changes nothing, except that a candidate may be informed of the newer term.
  */
 final class NoStaleEffect extends Checker {
     /** What a replica has asked for since its start. */
@@ -63,7 +63,7 @@ final class NoStaleEffect extends Checker {
                 };
         if (!present) {
             throw new InvariantViolation(
-                    id(), node.name() + " is told " + input + ", which is not of its present life: " + node.status());
+                    id(), node.name() + " received " + input + ", which is not from its current incarnation: " + node.status());
         }
     }
 
@@ -84,7 +84,7 @@ final class NoStaleEffect extends Checker {
     @Override
     public void writing(NodeView node, Write write) {
         if (late(node, node.status())) {
-            throw new InvariantViolation(id(), node.name() + " asks for " + write + " by the late " + node.given());
+            throw new InvariantViolation(id(), node.name() + " issues " + write + " in response to the stale " + node.given());
         }
     }
 
@@ -94,7 +94,7 @@ final class NoStaleEffect extends Checker {
         if (late(node, node.before()) && !same(node.before(), node.status())) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " went from " + node.before() + " to " + node.status() + " by the late "
+                    node.name() + " went from " + node.before() + " to " + node.status() + " in response to the stale "
                             + node.given());
         }
     }

@@ -3,7 +3,7 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Write;
 
-/** S14: no entry that is committed, here or anywhere, is ever cut off. */
+/** Checks S14: an entry that is committed on any node is never truncated. */
 final class NoTruncateCommitted extends Checker {
     private final CommittedLog committed;
 
@@ -28,7 +28,7 @@ final class NoTruncateCommitted extends Checker {
         if (here || anywhere) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " cuts its log from " + truncate.from() + " in term " + truncate.term() + ", but "
+                    node.name() + " truncates its log from " + truncate.from() + " in term " + truncate.term() + ", but "
                             + log.idAt(truncate.from()) + " is committed; own commit "
                             + node.status().commit()
                             + ", cluster " + committed.last());

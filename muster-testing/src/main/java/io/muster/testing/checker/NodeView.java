@@ -6,7 +6,7 @@ import io.muster.raft.Role;
 import io.muster.raft.Status;
 import org.jspecify.annotations.Nullable;
 
-/** A node as checkers see it. Crashed nodes stay visible: what is on their disks still counts. */
+/** The checkers' view of a node. A crashed node stays visible, because the content of its disk still counts. */
 public interface NodeView {
     /**
      * Number by which the core knows it.

@@ -4,8 +4,8 @@ import io.muster.raft.InvariantViolation;
 import java.util.Map;
 
 /**
- * L7: no item that was under way is retained, and no queue grows without bound: what a node counts of the calls of its
- * own callers never exceeds a bound, and is 0 when nobody calls.
+ * Checks L7: completed work is not retained and no queue grows without bound. A node's gauges of local calls stay
+ * within their limits and are 0 when there are no calls.
  */
 public final class NothingRetained implements Invariant {
     private final long calls;

@@ -7,8 +7,8 @@ import io.muster.testing.linear.Models;
 import io.muster.testing.linear.Verdict;
 
 /**
- * O10: each history of a key is linearizable. The judgement from outside: it knows only what callers asked and what
- * they were told, and a search that gives up is a failure.
+ * Checks O10: the history of each key is linearizable. The check uses only the clients' requests and responses. A
+ * search that exceeds its budget is a failure.
  */
 public final class OneOrder implements Invariant {
     /** Seed 4002492 has 15,890 operations of one key, 32 of unknown outcome: that takes 24 million steps. */

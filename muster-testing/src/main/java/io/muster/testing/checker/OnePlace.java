@@ -5,8 +5,8 @@ import io.muster.testing.checker.WriteHistory.Effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * O2: one request serial belongs to one log position and one log position to one serial. Nobody has left a position out
- * either: a write that nobody has carried out yet lies behind all that somebody has.
+ * Checks O2: request serials and log positions correspond one to one. No position is skipped either: a write that is
+ * applied for the first time comes after all writes applied so far.
  */
 final class OnePlace implements CallChecker {
     private final WriteHistory history;
@@ -24,14 +24,14 @@ final class OnePlace implements CallChecker {
     public void executed(NodeView node, Effect effect, @Nullable Effect known) {
         Effect there = history.at(effect.index());
         if (there != null && there.serial() != effect.serial()) {
-            throw new InvariantViolation(id(), node.name() + " executes " + effect + " where " + there + " stands");
+            throw new InvariantViolation(id(), node.name() + " applies " + effect + " at the position of " + there);
         }
         if (known != null && known.index() != effect.index()) {
-            throw new InvariantViolation(id(), node.name() + " executes " + effect + ", which took effect as " + known);
+            throw new InvariantViolation(id(), node.name() + " applies " + effect + ", which took effect as " + known);
         }
         if (known == null && effect.index() <= history.newest()) {
             throw new InvariantViolation(
-                    id(), node.name() + " executes " + effect + " for the first time after " + history.newest());
+                    id(), node.name() + " applies " + effect + " for the first time after " + history.newest());
         }
     }
 

@@ -6,9 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Says what a checker wants to hear of: it is told of an event only if that, or the step that it belongs to, is about
- * an input, a message or a write of one of these kinds. There are thousands of steps in a simulated second and few that
- * a checker has anything to say to, so that most of what checkers cost is to be called at all.
+ * Restricts a checker to events, or steps, that concern inputs, messages or writes of the listed kinds. A simulated
+ * second has thousands of steps and few matter to any one checker, so the calls themselves are most of the cost.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -4,8 +4,9 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Status;
 
 /**
- * S13: the log begins no later than behind the snapshot, snapshot and applied are at most commit, commit at most the
- * last index; and what is applied is durable, in the log or in a snapshot.
+ * Checks S13: the log starts no later than directly after the snapshot, the snapshot and applied indexes do not exceed
+ * the commit index, and the commit index does not exceed the last index. Every applied entry is durable in the log or
+ * in a snapshot.
  */
 final class Ordering extends Checker {
     @Override
@@ -27,7 +28,7 @@ final class Ordering extends Checker {
                 || now.durable() > durable) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " says " + now + ", its log ends at "
+                    node.name() + " reports " + now + ", its log ends at "
                             + journal.issued().last() + " and is durable up to "
                             + journal.durable().last());
         }

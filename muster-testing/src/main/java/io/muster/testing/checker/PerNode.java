@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * Something for each node of a group. There are few nodes and many looks, so it looks through their keys: a map would
- * box a key each time.
+ * A small map from node key to value. It searches linearly, because there are few nodes and a {@code Map} would box the
+ * key on every lookup.
  *
- * @param <T> what is kept for each
+ * @param <T> type of the values
  */
 final class PerNode<T> {
     private final Supplier<T> initial;

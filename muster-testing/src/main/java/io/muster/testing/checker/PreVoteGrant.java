@@ -8,8 +8,8 @@ import io.muster.raft.Role;
 import io.muster.raft.Status;
 
 /**
- * E2: a pre-vote is granted only for a term above the voter's own, to an up-to-date log, with no leader contact for an
- * election timeout. A connection to the leader that broke ends the contact: whoever saw that need not wait.
+ * Checks E2: a pre-vote is granted only for a term above the voter's own, to an up-to-date log, and after an election
+ * timeout without leader contact. A broken connection to the leader ends the contact immediately.
  */
 final class PreVoteGrant extends Checker {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -95,7 +95,7 @@ final class PreVoteGrant extends Checker {
                         node.name() + " grants " + reply + ", but "
                                 + (right == null
                                         ? "was not asked"
-                                        : "its term, its log or its leader, heard at tick " + voter.contact
+                                        : "its term, its log or its leader contact at tick " + voter.contact
                                                 + ", forbade it; now tick " + voter.now + ", "
                                                 + node.status()));
             }

@@ -8,8 +8,8 @@ import io.muster.raft.SnapshotMark;
 import io.muster.raft.Write;
 
 /**
- * E1: asking for or granting a pre-vote changes neither term nor vote; a refused pre-vote that carries a higher term is
- * adopted. A replica that votes alone needs nobody's answer, and campaigns in the step in which it would ask.
+ * Checks E1: requesting or granting a pre-vote changes neither term nor vote, and a higher term in a rejection is
+ * adopted. A sole voter needs no replies and campaigns in the same step.
  */
 final class PreVoteHarmless extends Checker {
     @Override
@@ -41,7 +41,7 @@ final class PreVoteHarmless extends Checker {
         boolean asked = given instanceof Input.Received(Message.Vote vote) && vote.pre();
         if (asked || !(given instanceof Input.Received || alone)) {
             throw new InvariantViolation(
-                    id(), node.name() + " goes from " + before + " to " + after + " without an answer, by " + given);
+                    id(), node.name() + " goes from " + before + " to " + after + " without a reply, in response to " + given);
         }
     }
 

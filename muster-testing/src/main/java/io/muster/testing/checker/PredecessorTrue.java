@@ -4,7 +4,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.testing.checker.WriteHistory.Effect;
 import org.jspecify.annotations.Nullable;
 
-/** O5: the predecessor value that an acknowledged write returns is the newest committed one below it. */
+/** Checks O5: the previous value returned by an acknowledged write is the newest value committed before it. */
 final class PredecessorTrue implements CallChecker {
     private final WriteHistory history;
 
@@ -22,7 +22,7 @@ final class PredecessorTrue implements CallChecker {
         long expected = known == null ? history.valueAt(effect.key(), effect.index() - 1) : known.before();
         if (expected != effect.before()) {
             throw new InvariantViolation(
-                    id(), node.name() + " executes " + effect + ", but the key had value " + expected + " before");
+                    id(), node.name() + " applies " + effect + ", but the key had value " + expected + " before");
         }
     }
 
@@ -33,7 +33,7 @@ final class PredecessorTrue implements CallChecker {
             throw new InvariantViolation(
                     id(),
                     "write " + serial + " is acknowledged at " + index + " after value " + before
-                            + ", but what it did is " + effect);
+                            + ", but its effect was " + effect);
         }
     }
 }

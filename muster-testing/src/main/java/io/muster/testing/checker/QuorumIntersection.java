@@ -8,9 +8,9 @@ import io.muster.raft.Write;
 import io.muster.raft.quorum.Electorate;
 
 /**
- * S18: whatever can decide before a change can not miss what can decide after it: the voters stay the same, or the next
- * configuration needs both majorities, or it is the end of one that did. And a leader appends no configuration before
- * it has committed an entry of its own term.
+ * Checks S18: the quorums before and after a membership change intersect. Either the voters stay the same, or the new
+ * configuration is joint, or it completes a joint one. A leader also appends no configuration until it has committed an
+ * entry of its own term.
  */
 final class QuorumIntersection extends Checker {
     @Override
@@ -50,7 +50,7 @@ final class QuorumIntersection extends Checker {
         if (!own) {
             throw new InvariantViolation(
                     id(),
-                    leader.name() + " changes the members at " + entry.id() + " and has committed up to " + commit);
+                    leader.name() + " changes the membership at " + entry.id() + " but has committed only up to " + commit);
         }
     }
 }

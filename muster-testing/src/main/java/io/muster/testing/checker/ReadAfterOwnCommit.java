@@ -5,8 +5,8 @@ import io.muster.raft.Message;
 import io.muster.raft.Role;
 
 /**
- * RD1: no read index is served before the leader has committed an entry of its own term. Such an index lies at or above
- * that entry, so it carries the term of the leader.
+ * Checks RD1: a leader serves no read index until it has committed an entry of its own term. The entry at a valid read
+ * index therefore has the leader's term.
  */
 final class ReadAfterOwnCommit extends Checker {
     @Override

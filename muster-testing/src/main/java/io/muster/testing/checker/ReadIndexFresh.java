@@ -12,12 +12,11 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RD2: the quorum round that confirms a read started after the read arrived, and the id of a read is never used again,
- * not even on retry. What comes of it is checked too: the index covers all that anybody knew to be committed when the
- * read was asked.
+ * Checks RD2: the quorum round that confirms a read starts after the read arrived, and a read id is never reused, even
+ * on retry. The read index must also cover everything that any node knew to be committed when the read was requested.
  *
- * <p>A round counts by what was really heard: a majority of the voters has taken a heartbeat of this leader, in its
- * term, that left it after the read had come. Answers to heartbeats are not looked at.
+ * <p>A round counts when a majority of the voters has actually received a heartbeat that this leader sent, in its term,
+ * after the read arrived. Heartbeat replies are not considered.
  */
 final class ReadIndexFresh extends Checker {
     /** A question to the quorum. */
@@ -116,7 +115,7 @@ final class ReadIndexFresh extends Checker {
         }
         Question question = new Question(committed.log().last(), asked.lease());
         if (questions.putIfAbsent(asked.read(), question) != null) {
-            throw new InvariantViolation(id(), node.name() + " asks for read " + asked.read() + " again");
+            throw new InvariantViolation(id(), node.name() + " reuses read id " + asked.read());
         }
         if (node.status().role() == Role.LEADER) {
             arrives(node, asked.read());
@@ -135,7 +134,7 @@ final class ReadIndexFresh extends Checker {
     private Question question(NodeView node, long read) {
         Question question = questions.get(read);
         if (question == null) {
-            throw new InvariantViolation(id(), node.name() + " was asked for read " + read + " by nobody");
+            throw new InvariantViolation(id(), node.name() + " received read " + read + ", which no node requested");
         }
         return question;
     }
@@ -175,7 +174,7 @@ final class ReadIndexFresh extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " got index " + index + " for read " + read + ", but " + question.committed
-                            + " was committed before it was asked");
+                            + " was committed before it was requested");
         }
     }
 
@@ -195,9 +194,9 @@ final class ReadIndexFresh extends Checker {
         if (question.term != term || !fresh) {
             throw new InvariantViolation(
                     id(),
-                    leader.name() + " confirms read " + read + " in term " + term + ", but it came in term "
+                    leader.name() + " confirms read " + read + " in term " + term + ", but it arrived in term "
                             + question.term + " after round " + question.begun + ", and no majority of " + electorate
-                            + " has heard a later one");
+                            + " has received a later one");
         }
     }
 }

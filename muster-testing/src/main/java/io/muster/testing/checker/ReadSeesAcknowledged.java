@@ -3,9 +3,9 @@ package io.muster.testing.checker;
 import io.muster.raft.InvariantViolation;
 
 /**
- * O4: a linearizable read observes at least every write acknowledged before it began, a read in a session at least what
- * that has seen, and a bounded one what was acknowledged so long ago; and what any read observes is what the writes up
- * to its position have left.
+ * Checks O4: a linearizable read sees every write acknowledged before it began, a session read sees everything that its
+ * session has seen, and a bounded read sees every write acknowledged before its staleness bound. Every read returns the
+ * state produced by the writes up to its position.
  */
 final class ReadSeesAcknowledged implements CallChecker {
     private final WriteHistory history;

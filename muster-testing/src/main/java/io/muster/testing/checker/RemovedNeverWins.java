@@ -6,7 +6,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 
-/** E7: whoever is elected has a vote in the newest configuration that was committed before. */
+/** Checks E7: an elected leader is a voter in the newest configuration committed before its election. */
 final class RemovedNeverWins extends Checker {
     private Membership newest = Membership.NONE;
     private long index;

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * E6: a repeated request for a vote, of the same candidate in the same term, gets the same answer. A voter that has
- * voted for nobody and refuses for the sake of its log alone has not decided yet: a leader may still change that log.
+ * Checks E6: a repeated vote request from the same candidate in the same term gets the same answer. A voter that has
+ * not voted and refuses only because of its log is exempt, since a leader may still change that log.
  */
 final class SameAnswer extends Checker {
     // by voter, then by candidate, round and term

@@ -5,7 +5,7 @@ import io.muster.testing.checker.WriteHistory.Attempt;
 import java.util.HashMap;
 import java.util.Map;
 
-/** O3: within a session reads never go back in log position, nor behind an own write. */
+/** Checks O3: the reads of a session never go back in log position, and always include the session's own writes. */
 final class SessionForward implements CallChecker {
     private final WriteHistory history;
     private final Map<Integer, Long> positions = new HashMap<>();

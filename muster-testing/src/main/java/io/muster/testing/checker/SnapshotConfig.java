@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * S19: the members that a snapshot names are those of the newest configuration up to its last entry; and a replica that
- * has got one goes by no other configuration of what it covers.
+ * Checks S19: a snapshot contains the newest configuration up to its last entry, and a replica with that snapshot uses
+ * no other configuration from the range that it covers.
  */
 final class SnapshotConfig extends Checker {
     private final TreeMap<Long, Membership> committed = new TreeMap<>();
@@ -53,7 +53,7 @@ final class SnapshotConfig extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " has a snapshot of " + mark.last() + " with " + Membership.decode(mark.members())
-                            + ", and goes by " + node.status().membership() + " of index "
+                            + ", but uses configuration " + node.status().membership() + " of index "
                             + node.status().membershipIndex());
         }
     }
@@ -65,7 +65,7 @@ final class SnapshotConfig extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " has a snapshot of " + mark.last() + " with " + named + ", but at " + newest.getKey()
-                            + " stands " + newest.getValue());
+                            + " the log has " + newest.getValue());
         }
     }
 }

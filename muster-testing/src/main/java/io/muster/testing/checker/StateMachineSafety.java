@@ -4,10 +4,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.SnapshotMark;
 
-/**
- * S5: the entry applied at an index is the same on every node at all times, and no index is left out but those that a
- * snapshot covers.
- */
+/** Checks S5: every node applies the same entry at an index, and skips only indexes that a snapshot covers. */
 final class StateMachineSafety extends Checker {
     private final Ledger applied = new Ledger();
     private final PerNode<long[]> positions = new PerNode<>(() -> new long[1]);
@@ -31,7 +28,7 @@ final class StateMachineSafety extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " restores a snapshot of " + mark.last() + " after index "
-                            + positions.of(node)[0] + "; applied anywhere is up to " + applied.idAt(applied.last()));
+                            + positions.of(node)[0] + "; the highest entry applied on any node is " + applied.idAt(applied.last()));
         }
         positions.of(node)[0] = index;
     }
@@ -51,7 +48,7 @@ final class StateMachineSafety extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " applies " + entry.id() + ", but another node applied " + applied.idAt(entry.index())
-                            + " there, or another content");
+                            + " there, or different content");
         }
     }
 }

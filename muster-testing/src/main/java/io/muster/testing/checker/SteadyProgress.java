@@ -2,7 +2,7 @@ package io.muster.testing.checker;
 
 import io.muster.raft.InvariantViolation;
 
-/** L9: no 60 simulated seconds pass without progress; the time begins anew with each progress. */
+/** Checks L9: the cluster makes progress at least once every 60 simulated seconds. */
 public final class SteadyProgress implements Invariant {
     private static final long PATIENCE_MICROS = 60_000_000;
 
@@ -37,7 +37,7 @@ public final class SteadyProgress implements Invariant {
             since = now;
         } else if (now - since > PATIENCE_MICROS) {
             throw new InvariantViolation(
-                    id(), "nothing was achieved for " + (now - since) / 1_000 + " simulated ms, after " + amount);
+                    id(), "no progress for " + (now - since) / 1_000 + " simulated ms, after " + amount);
         }
     }
 }

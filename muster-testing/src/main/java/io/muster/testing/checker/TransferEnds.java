@@ -3,7 +3,10 @@ package io.muster.testing.checker;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 
-/** E5: a transfer that has not ended within one election timeout is given up, and writes are taken again. */
+/**
+ * Checks E5: a leadership transfer that does not complete within one election timeout is aborted, and the leader
+ * accepts writes again.
+ */
 final class TransferEnds extends Checker {
     private static final class Transfer {
         private long successor;
@@ -43,8 +46,8 @@ final class TransferEnds extends Checker {
         if (successor != 0 && transfer.now - transfer.since > patience) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " hands over to " + successor + " since " + (transfer.now - transfer.since)
-                            + " ticks and takes no writes");
+                    node.name() + " has been transferring leadership to " + successor + " for " + (transfer.now - transfer.since)
+                            + " ticks and accepts no writes");
         }
     }
 }

@@ -4,7 +4,9 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 import java.util.List;
 
-/** E4: only a node that holds the leader's whole log durably is told to lead without a timeout. */
+/**
+ * Checks E4: the target of a leadership transfer is told to campaign only when it holds the leader's whole log durably.
+ */
 final class TransferToComplete extends Checker {
     private final List<? extends NodeView> nodes;
 

@@ -4,7 +4,7 @@ import io.muster.raft.HardState;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 
-/** S11: no message leaves before its term is durable, and none that claims a vote before that vote is. */
+/** Checks S11: no message is sent before its term is durable, and no vote is sent before that vote is durable. */
 final class VoteDurable extends Checker {
     @Override
     public String id() {

@@ -4,8 +4,8 @@ import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 
 /**
- * S24: who does not vote neither campaigns nor wins. That others do not count it for a commit, a vote or a read is
- * looked at where those are checked (S7, E3, RD2).
+ * Checks S24: a non-voter neither campaigns nor wins. S7, E3 and RD2 check that it is not counted for commits, votes
+ * and reads.
  */
 final class VotersOnly extends Checker {
     @Override

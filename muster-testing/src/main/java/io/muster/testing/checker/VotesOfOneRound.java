@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * E3: answers to votes and pre-votes count only for the round, term and role that asked for them. So a campaign follows
- * a round of pre-votes that a majority of the voters has granted, a leader has its own durable vote and, with it, a
- * majority in the very round of its campaign, and an answer moves nobody who is no candidate.
+ * Checks E3: replies to votes and pre-votes count only for the round, term and role that requested them. A campaign
+ * must follow a pre-vote round granted by a majority. A leader must have its own durable vote and a majority in the
+ * round of its campaign. A reply must not change the role of a node that is not a candidate.
  */
 final class VotesOfOneRound extends Checker {
     /** One round of questions and who has granted it. */
@@ -93,7 +93,7 @@ final class VotesOfOneRound extends Checker {
                 && before.role() != Role.CANDIDATE
                 && reply.term() <= before.term()) {
             throw new InvariantViolation(
-                    id(), node.name() + " is no candidate and went from " + before + " to " + after + " by " + reply);
+                    id(), node.name() + " is not a candidate but went from " + before + " to " + after + " in response to " + reply);
         }
         if (after.term() != before.term() && node.journal().issuedState().votedFor() == node.key()) {
             campaigned(node);

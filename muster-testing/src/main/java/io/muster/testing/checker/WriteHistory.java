@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What callers have asked to be written, and what state machines have made of it. Every write carries a serial of its
- * own, so each value says which write it came from; and the log gives all writes one order, so the value of a key at an
- * index is known exactly. Shared by the checks of what callers see.
+ * The writes that clients have requested and their effects on the state machines, shared by the client-side checkers.
+ * Each write has a unique serial, so a value identifies its write. The log orders all writes, so the value of a key at
+ * any index is known exactly.
  */
 final class WriteHistory {
     /**

@@ -1,9 +1,12 @@
 /**
- * The invariants of the reliability page, one class each, which names in its documentation the one that it checks.
+ * The invariant checkers of the simulator, one class per invariant. Each class comment names the invariant's id.
  *
- * <p>Checkers see nodes through {@link io.muster.testing.checker.NodeView} only and are told of everything that happens
- * by {@link io.muster.testing.checker.Checkers}, in the thread of the simulation. They do work in proportion to what
- * has changed, since they run after every event. Whoever finds a broken invariant throws
+ * <p>This package is internal: it may change in any release. The types that the unstable scenario kit exposes are
+ * equally unstable.
+ *
+ * <p>Checkers see nodes only through {@link io.muster.testing.checker.NodeView}.
+ * {@link io.muster.testing.checker.Checkers} notifies them of all events on the simulation thread. They run after every
+ * event, so their work is proportional to what changed. A checker reports a violation by throwing
  * {@link io.muster.raft.InvariantViolation} with both conflicting facts.
  */
 @NullMarked

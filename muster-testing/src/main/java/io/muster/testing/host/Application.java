@@ -12,8 +12,8 @@ import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 
 /**
- * One CDI container in this process, on one machine. Each has a class loader of its own in front of the common one,
- * since MicroProfile Config keeps one configuration for each loader; system properties and environment stay outside.
+ * One CDI container on one simulated machine. Each has its own child class loader, because MicroProfile Config keeps
+ * one configuration per loader. System properties and environment variables are not visible to it.
  */
 final class Application {
     private static final String WELD = "org.jboss.weld.environment.se.Weld";
@@ -75,7 +75,7 @@ final class Application {
         Instance<T> found = container.select(type);
         if (found.isUnsatisfied()) {
             throw new IllegalStateException(
-                    "the application has no bean of " + type.getName() + ": name it in" + " @MusterTest(beans = "
+                    "the application has no bean of type " + type.getName() + ": list it in" + " @MusterTest(beans = "
                             + type.getSimpleName() + ".class), or put a META-INF/beans.xml beside it");
         }
         BeanManager manager = container.getBeanManager();
@@ -111,7 +111,7 @@ final class Application {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("an application did not start or stop", e);
+            throw new IllegalStateException("an application failed to start or stop", e);
         } finally {
             thread.setContextClassLoader(outer);
         }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The class loader of one application, in front of the common one. It has no classes of its own, and hides from the
- * container what Helidon would start with it: a real HTTP server, and all that registers itself there.
+ * The class loader of one simulated application. It defines no classes, and hides Helidon's HTTP server and everything
+ * that registers with it from the container.
  */
 final class ApplicationLoader extends ClassLoader {
     private static final String EXTENSIONS = "META-INF/services/jakarta.enterprise.inject.spi.Extension";

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an application is made of.
+ * The bean classes of a simulated application.
  *
- * @param discovery whether the container looks for beans as it does in production
- * @param classes those that it would not find, or all if it does not look
+ * @param discovery whether the container discovers beans as in production
+ * @param classes the classes that discovery would not find, or all classes if discovery is off
  */
 public record Beans(boolean discovery, List<Class<?>> classes) {
     private static final String ARCHIVE = "META-INF/beans.xml";

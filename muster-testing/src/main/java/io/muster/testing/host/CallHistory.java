@@ -14,10 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one group and how they ended, and whether one order explains them. The log has put all writes into one
- * order, in which every replica has computed the same, so that order is the explanation, and it is enough to check
- * that it is one: each caller got what the entry of its call has computed, nobody was told of an entry after having
- * been told of a later one, and what was refused did not happen.
+ * Records the calls to one group and checks that they are linearizable in log order. Because all replicas compute the
+ * same results, three checks suffice: each caller received the result of its own entry, no call observed an entry older
+ * than one already returned, and no refused write was applied.
  */
 final class CallHistory {
     private final GroupWitness witness;
@@ -143,7 +142,7 @@ final class CallHistory {
             }
             return Arrays.equals(step.result(), write.result)
                     ? null
-                    : write + " got another result than entry " + write.index + " has computed";
+                    : write + " received a different result than entry " + write.index + " computed";
         }
         CommandId id = write.id;
         if (id == null || !write.refused) {
@@ -151,7 +150,7 @@ final class CallHistory {
         }
         boolean vanished = calls.stream().filter(call -> id.equals(call.id)).allMatch(call -> call.refused);
         return vanished && witness.executed(id)
-                ? write + " was refused for certain, and was carried out all the same"
+                ? write + " failed definitely, but was applied"
                 : null;
     }
 
@@ -162,7 +161,7 @@ final class CallHistory {
             Call other = call.command == null || !call.answered() ? null : byEntry.putIfAbsent(call.index, call);
             if (other != null && !call.repeats(other)) {
                 return other + " and " + call + " were both answered with entry " + call.index
-                        + ", which was carried out once";
+                        + ", which was applied once";
             }
         }
         return null;
@@ -184,8 +183,8 @@ final class CallHistory {
             if (event.getKey() == call.returned) {
                 told = told == null || told.index < call.index ? call : told;
             } else if (told != null && behind(call, told)) {
-                return call + " began after " + told + " had returned, and comes before it: entry " + call.index
-                        + " against entry " + told.index;
+                return call + " began after " + told + " had returned, but is ordered before it: entry " + call.index
+                        + " versus entry " + told.index;
             }
         }
         return null;

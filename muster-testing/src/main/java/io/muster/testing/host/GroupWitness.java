@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the replicas of one group have computed, entry by entry. The first replica that applies an entry says what comes
- * of it; all others, and each replica again after a restart, must come to the same result and the same state.
+ * Compares the replicas of one group entry by entry. The first replica to apply an entry defines the expected result
+ * and state. Every other replica, and every replay after a restart, must match them.
  */
 final class GroupWitness {
     private static final String ADVICE =
@@ -100,12 +100,12 @@ final class GroupWitness {
         if (!Objects.equals(steps.higherKey(before), index)) {
             throw violation(
                     "S5",
-                    step.life + " applied entry " + index + " after entry " + before + " and left out entry "
+                    step.life + " applied entry " + index + " after entry " + before + " and skipped entry "
                             + steps.higherKey(before) + ", which another replica has applied");
         }
         Long earlier = executed.putIfAbsent(step.id, index);
         if (earlier != null && earlier != index) {
-            throw violation("O4", step.call + " was carried out twice, at entry " + earlier + " and at entry " + index);
+            throw violation("O4", step.call + " was applied twice, at entry " + earlier + " and at entry " + index);
         }
     }
 
@@ -123,9 +123,9 @@ final class GroupWitness {
             if (!digest.equals(digests.get(bean))) {
                 throw violation(
                         "S20",
-                        "the state of bean " + bean + " that " + life + " has loaded from a snapshot is not that on "
+                        "the state of bean " + bean + " that " + life + " restored from a snapshot differs from that on "
                                 + first.life + " at entry " + index + " of group " + name
-                                + ". Loading must bring back all that was saved");
+                                + ". Restoring must recover all state that was saved");
             }
         });
     }
@@ -133,18 +133,18 @@ final class GroupWitness {
     private void compare(long index, Step first, Step step) {
         String where = "the replicas of group " + name + " differ at entry " + index + ", " + step.call + ": ";
         if (!Arrays.equals(first.command, step.command)) {
-            throw violation("S5", where + first.life + " holds another command there, " + first.call);
+            throw violation("S5", where + first.life + " holds a different command there, " + first.call);
         }
         for (Map.Entry<String, Long> part : first.digests.entrySet()) {
             if (!part.getValue().equals(step.digests.get(part.getKey()))) {
                 throw violation(
                         "S20",
-                        where + "the state of bean " + part.getKey() + " on " + first.life + " is not that on "
+                        where + "the state of bean " + part.getKey() + " on " + first.life + " differs from that on "
                                 + step.life + ADVICE);
             }
         }
         if (!Arrays.equals(first.result, step.result)) {
-            throw violation("S20", where + "its result on " + first.life + " is not that on " + step.life + ADVICE);
+            throw violation("S20", where + "its result on " + first.life + " differs from that on " + step.life + ADVICE);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated machine and the application on it, which comes and goes with its process. */
+/** A simulated machine and its application, which starts and stops with the simulated process. */
 public final class Machine {
     private final SimNode node;
     private final SimWorld world;
@@ -82,7 +82,7 @@ public final class Machine {
     /** Starts the application, which finds what the disk has kept. */
     public void boot() {
         if (application != null) {
-            throw new IllegalStateException(node.name() + " runs already");
+            throw new IllegalStateException(node.name() + " is already running");
         }
         lives++;
         application = Application.boot(this, beans, keys);
@@ -98,7 +98,7 @@ public final class Machine {
     public <T> T bean(Class<T> type) {
         Application running = application;
         if (running == null) {
-            throw new IllegalStateException(node.name() + " does not run: restart it before you ask for its beans");
+            throw new IllegalStateException(node.name() + " is not running: restart it before requesting its beans");
         }
         return running.bean(type);
     }

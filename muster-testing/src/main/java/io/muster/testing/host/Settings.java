@@ -17,8 +17,8 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration that goes with one class loader, as MicroProfile Config wants it: the files of the class path, and
- * above them what a test says. System properties and environment stay outside.
+ * The MicroProfile Config of one class loader: the configuration files on the class path, overridden by the test's
+ * values. System properties and environment variables are excluded.
  */
 public final class Settings implements AutoCloseable {
     private static final String FILE = "META-INF/microprofile-config.properties";

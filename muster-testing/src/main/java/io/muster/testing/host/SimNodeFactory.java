@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the node of an application on a simulated machine, if the thread that starts it boots the application there;
- * everywhere else it leaves the node to the production runtime. Found by {@link java.util.ServiceLoader}; stands before
- * the production runtime by its priority.
+ * A node factory that starts a simulated node when the calling thread is booting an application on a simulated machine.
+ * Otherwise it defers to the production runtime. {@link java.util.ServiceLoader} finds it, and its priority puts it
+ * before the production factory.
  */
 public final class SimNodeFactory implements NodeFactory {
     private static final int BEFORE_PRODUCTION = 100;

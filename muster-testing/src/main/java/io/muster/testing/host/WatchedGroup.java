@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group whose callers are watched. Typed commands pass unseen: replicated beans make none. */
+/**
+ * A group decorator that records calls for the linearizability check. Typed commands are not recorded, because
+ * replicated beans do not use them.
+ */
 final class WatchedGroup implements Group {
     private final String node;
     private final Group group;
@@ -48,7 +51,7 @@ final class WatchedGroup implements Group {
     static void check(Thread owner) {
         if (Thread.currentThread() != owner) {
             throw new IllegalStateException("called on " + Thread.currentThread() + ", but a simulation belongs to the"
-                    + " thread of its test, " + owner + ": call beans there. To have several calls under way at once,"
+                    + " thread of its test, " + owner + ": call beans there. To have several calls in flight at once,"
                     + " use writes that return a CompletionStage, and Sim.await");
         }
     }
@@ -62,7 +65,7 @@ final class WatchedGroup implements Group {
     void crashed() {
         List.copyOf(open.values())
                 .forEach(call -> call.completeExceptionally(
-                        new CommandTimeoutException("node " + node + " has crashed, and its callers with it", null)));
+                        new CommandTimeoutException("node " + node + " crashed while the call was in flight", null)));
     }
 
     @Override

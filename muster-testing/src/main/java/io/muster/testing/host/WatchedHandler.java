@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the witness what one replica computes, in one life of its application. */
+/**
+ * A command handler decorator that reports the results and state of one replica incarnation to its
+ * {@link GroupWitness}.
+ */
 final class WatchedHandler implements CommandHandler {
     private final CommandHandler replica;
     private final String life;
@@ -75,7 +78,7 @@ final class WatchedHandler implements CommandHandler {
         } catch (RuntimeException | Error e) {
             // the replica stops at it, and a cluster that goes on with the others would hide that
             scheduler.fail(new InvariantViolation(
-                    "S20", life + " stops at " + replica.describe(command) + ", which ended in " + e));
+                    "S20", life + " halted at " + replica.describe(command) + ", which threw " + e));
             throw e;
         } finally {
             thread.setContextClassLoader(outer);

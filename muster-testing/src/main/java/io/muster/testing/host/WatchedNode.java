@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The node of one life of an application, as its container sees it. */
+/** The simulated node that the container of one application incarnation sees. */
 final class WatchedNode implements RunningNode {
     private final SimNode machine;
     private final RunningNode node;

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the replicas and the callers of all groups on all machines of one simulation. */
+/** Observes the replicas and calls of all groups on all machines of one simulation. */
 public final class Witness {
     private final Map<String, GroupWitness> groups = new TreeMap<>();
     private final Map<String, CallHistory> histories = new TreeMap<>();
@@ -44,7 +44,7 @@ public final class Witness {
     public @Nullable String contradiction() {
         if (histories.values().stream().mapToLong(CallHistory::answered).sum() == 0) {
             throw new IllegalStateException(
-                    "no call of a replicated bean was answered: make some before you check them");
+                    "no call to a replicated bean was answered: make some calls before checking them");
         }
         for (Map.Entry<String, CallHistory> history : histories.entrySet()) {
             String wrong = history.getValue().contradiction();

@@ -1,9 +1,9 @@
 /**
- * Applications on simulated machines: boots their containers with nodes of a simulation, and watches what their
- * replicas compute and their callers get. What users see of it is {@link io.muster.testing.MusterTest}. The one package
- * here that knows the container's and the configuration's API; both are on the class path of whoever uses it.
+ * Runs CDI applications on simulated machines and observes their replicas and calls, for
+ * {@link io.muster.testing.MusterTest}. This is the only package of the test kit that uses the CDI and MicroProfile
+ * Config APIs, which the user's class path provides. Everything runs on the test thread.
  *
- * <p>Everything runs on the thread of the test.
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.testing.host;

@@ -3,11 +3,11 @@ package io.muster.testing.linear;
 import java.util.List;
 
 /**
- * What a caller asked for, in words that a {@link Model} understands.
+ * A caller's request, in the terms of a {@link Model}.
  *
- * @param verb what to do, for example {@code put}
- * @param key to which object; objects of different keys know nothing of each other
- * @param arguments what else the verb needs
+ * @param verb the operation, for example {@code put}
+ * @param key the target object; objects with different keys are independent
+ * @param arguments the arguments of the operation
  */
 public record Action(String verb, String key, List<String> arguments) {
     /** Copies the arguments. */
@@ -16,11 +16,11 @@ public record Action(String verb, String key, List<String> arguments) {
     }
 
     /**
-     * Makes an action.
+     * Creates an action.
      *
-     * @param verb what to do
-     * @param key to which object
-     * @param arguments what else the verb needs
+     * @param verb the operation
+     * @param key the target object
+     * @param arguments the arguments of the operation
      * @return the action
      */
     public static Action of(String verb, String key, String... arguments) {
@@ -28,11 +28,11 @@ public record Action(String verb, String key, List<String> arguments) {
     }
 
     /**
-     * One argument, for models.
+     * Returns one argument.
      *
-     * @param number from 0
+     * @param number its position, from 0
      * @return its text
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if there is no such argument
      */
     public String argument(int number) {
         if (number >= arguments.size()) {
@@ -41,7 +41,7 @@ public record Action(String verb, String key, List<String> arguments) {
         return arguments.get(number);
     }
 
-    /** The action as it stands in a line of a history. */
+    /** Returns the action in the text format of a history. */
     @Override
     public String toString() {
         return HistoryText.of(this);

@@ -2,7 +2,7 @@ package io.muster.testing.linear;
 
 import java.util.Arrays;
 
-/** Which operations of unknown outcome have taken effect: an immutable set of small numbers. */
+/** An immutable set of small integers: the operations of unknown outcome that are assumed to have taken effect. */
 final class Chosen {
     static final Chosen NONE = new Chosen(new long[0]);
 

@@ -1,6 +1,6 @@
 package io.muster.testing.linear;
 
-/** A counter. */
+/** The sequential model of a counter. */
 final class CounterModel implements Model<Long> {
     @Override
     public Long initial() {
@@ -24,7 +24,7 @@ final class CounterModel implements Model<Long> {
         try {
             return Math.addExact(state, Long.parseLong(action.argument(0)));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + action + "' adds no whole number", e);
+            throw new IllegalArgumentException("'" + action + "' must add an integer", e);
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a reader why there is no order, with as few operations as will do. */
+/** Describes a linearizability violation with as few operations as possible. */
 final class Explanation {
     /** Most states at the place of the violation that are told apart. */
     static final int STATES_MAX = 8;
@@ -61,7 +61,7 @@ final class Explanation {
         StringBuilder text = new StringBuilder();
         text.append("key '").append(key).append("' is not linearizable: no order of its operations explains '");
         text.append(stopper).append("'\n");
-        text.append("  longest beginning that has an order, ")
+        text.append("  longest linearizable prefix, ")
                 .append(prefix.size())
                 .append(" operations");
         if (prefix.size() > PREFIX_SHOWN) {
@@ -69,19 +69,19 @@ final class Explanation {
         }
         text.append(":\n");
         lines(text, prefix.subList(Math.max(0, prefix.size() - PREFIX_SHOWN), prefix.size()));
-        text.append("  fits nowhere after it:\n");
+        text.append("  cannot follow it:\n");
         lines(text, misfits.subList(0, Math.min(MISFITS_SHOWN, misfits.size())));
         if (misfits.size() > MISFITS_SHOWN) {
             text.append("    and ").append(misfits.size() - MISFITS_SHOWN).append(" more\n");
         }
-        text.append("  the model answers the first: ");
+        text.append("  the model's result for the first: ");
         text.append(
                 String.join(" or ", expected.stream().map(HistoryText::value).toList()));
         if (expected.size() >= STATES_MAX) {
             text.append(" or others");
         }
         if (!culprits.isEmpty()) {
-            text.append("\n  it would fit if what was reported as failed had taken effect:\n");
+            text.append("\n  it would be linearizable if these operations, reported as failed, had taken effect:\n");
             lines(text, culprits);
         }
         return new Verdict.Violation(key, prefix, misfits, text.toString().stripTrailing());

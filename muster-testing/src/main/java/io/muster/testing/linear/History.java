@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What callers asked for and what they were told: all calls of one run, in any order. Its text has one line for each
- * operation; empty lines and lines that begin with {@code #} say nothing.
+ * All calls of one run with their outcomes, in any order. The text format has one line per operation; empty lines and
+ * lines that start with {@code #} are ignored.
  *
  * <pre>
  * process called returned verb key arguments... -&gt; outcome
@@ -20,8 +20,8 @@ import java.util.List;
  *       6   1017        - put  k1  v9           -&gt; unknown         never returned
  * </pre>
  *
- * <p>Words of letters, digits and {@code . , _ : / + - =} stand as they are, anything else as a string literal with the
- * escapes of Java. {@code nil} is the answer null; a value of that name stands in quotes.
+ * <p>Words that consist of letters, digits and {@code . , _ : / + - =} are written unquoted, and anything else as a
+ * Java string literal. {@code nil} is the null result; the string "nil" is written in quotes.
  *
  * @param operations all calls
  */
@@ -35,11 +35,11 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Reads the text form.
+     * Parses the text format.
      *
      * @param text lines
      * @return the history
-     * @throws IllegalArgumentException if a line is none, with its number
+     * @throws IllegalArgumentException if a line is malformed; the message gives its number
      */
     public static History parse(String text) {
         List<Operation> operations = new ArrayList<>();
@@ -67,9 +67,9 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Reads a file that {@link #write} has written.
+     * Reads a file written by {@link #write}.
      *
-     * @param file where
+     * @param file the file
      * @return the history
      * @throws IOException if the file cannot be read
      */
@@ -88,9 +88,9 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Writes the text form, over whatever is there.
+     * Writes the text format, replacing any existing file.
      *
-     * @param file where
+     * @param file the file
      * @throws IOException if it cannot be written
      */
     public void write(Path file) throws IOException {
@@ -102,7 +102,7 @@ public record History(List<Operation> operations) {
         }
     }
 
-    /** The text form. */
+    /** Returns the text format. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

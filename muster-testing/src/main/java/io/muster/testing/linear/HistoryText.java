@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The text form of one operation; {@link History} shows it. Separate, so that the records stay records. */
+/** Formats and parses one line of the text format that {@link History} describes. */
 final class HistoryText {
     private static final String ARROW = "->";
     private static final String NIL = "nil";
@@ -168,6 +168,6 @@ final class HistoryText {
                 text.append(line.charAt(at++));
             }
         }
-        throw new IllegalArgumentException("a string without its closing quote: '" + shown(line) + "'");
+        throw new IllegalArgumentException("unterminated string: '" + shown(line) + "'");
     }
 }

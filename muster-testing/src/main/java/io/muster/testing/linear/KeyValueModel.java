@@ -2,7 +2,7 @@ package io.muster.testing.linear;
 
 import java.util.Objects;
 
-/** One key of a map. */
+/** The sequential model of one key of a map. */
 final class KeyValueModel implements Model<Cell> {
     @Override
     public Cell initial() {

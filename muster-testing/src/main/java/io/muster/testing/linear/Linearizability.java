@@ -8,50 +8,52 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges whether a history is linearizable: whether there is one order of its operations in which each takes effect at
- * some moment between its call and its return, and in which each answer is the one that a {@link Model} gives.
+ * Checks whether a history is linearizable. It is if its operations can be ordered so that each takes effect between
+ * its call and its return, and each result equals that of a {@link Model}.
  *
- * <p>How outcomes count: {@link Outcome.Ok} took effect once; {@link Outcome.Failed} never; {@link Outcome.Unknown}
- * once at any time after its call, even long after the caller gave up, or never.
+ * <p>An {@link Outcome.Ok} operation took effect once, and an {@link Outcome.Failed} operation never did. An
+ * {@link Outcome.Unknown} operation takes effect at most once, at any time after its call, even long after the caller
+ * gave up.
  *
- * <p>The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", JPDC 17, 1993), which tries
- * each operation that may come next and turns back where none fits, with two improvements of Lowe ("Testing for
- * linearizability", Concurrency and Computation 29(4), 2017): it never tries a set of operations that led to the same
- * state before, and it keeps calls and returns in a list from which operations are lifted. A history is linearizable if
- * and only if that of each key is (Herlihy and Wing 1990), so each key is judged alone.
+ * <p>The algorithm is the backtracking search of Wing and Gong ("Testing and verifying concurrent objects", JPDC 17,
+ * 1993) with two improvements by Lowe ("Testing for linearizability", Concurrency and Computation 29(4), 2017): it
+ * skips a set of operations that has already led to the same state, and it keeps calls and returns in a linked list
+ * from which operations are lifted. A history is linearizable if and only if the history of each key is (Herlihy and
+ * Wing 1990), so each key is checked separately.
  *
- * <p>The problem is NP-complete. With at most <i>c</i> calls under way at a time and <i>n</i> operations of a key, the
- * search meets at most <i>n</i> 2<sup>c</sup> <i>s</i> configurations, where <i>s</i> is the number of states that
- * the same operations can lead to; unknown outcomes stay under way for ever. When answers tell much, as with values
- * that never repeat, it is about <i>n</i> in practice. The budget bounds the rest, and a search that is given up is no
- * success: {@link Verdict.Undecided}. The depth of the search is bounded by the heap, not by the stack of a thread.
+ * <p>The problem is NP-complete. With at most <i>c</i> concurrent calls and <i>n</i> operations on a key, the search
+ * visits at most <i>n</i> 2<sup>c</sup> <i>s</i> configurations, where <i>s</i> is the number of states that the same
+ * operations can lead to. An operation of unknown outcome stays concurrent forever. When results are informative, as
+ * with unique values, the search takes about <i>n</i> steps in practice. A step budget bounds the other cases;
+ * exceeding it gives {@link Verdict.Undecided}, which is not a success. The search depth is limited by the heap, not by
+ * the thread's stack.
  */
 public final class Linearizability {
-    /** Steps of the model after which the search for the order of one key is given up. */
+    /** The default budget of model steps for one key. */
     public static final long STEPS_MAX = 20_000_000;
 
     private Linearizability() {}
 
     /**
-     * Judges a history with the usual budget.
+     * Checks a history with the default budget.
      *
-     * @param model what one object does
-     * @param history what callers saw
+     * @param model the sequential specification of one object
+     * @param history the recorded calls
      * @return the verdict; {@link Verdict#demand} turns it into an assertion
-     * @throws IllegalArgumentException if the model does not understand the history
+     * @throws IllegalArgumentException if the model does not support the history
      */
     public static Verdict check(Model<?> model, History history) {
         return check(model, history, STEPS_MAX);
     }
 
     /**
-     * Judges a history.
+     * Checks a history.
      *
-     * @param model what one object does
-     * @param history what callers saw
-     * @param stepsMax steps of the model after which the search for the order of one key is given up
+     * @param model the sequential specification of one object
+     * @param history the recorded calls
+     * @param stepsMax number of model steps after which the search for one key is abandoned
      * @return a violation if any key has one, else undecided if any key is, else linearizable
-     * @throws IllegalArgumentException if the model does not understand the history
+     * @throws IllegalArgumentException if the model does not support the history
      */
     public static Verdict check(Model<?> model, History history, long stepsMax) {
         Map<String, List<Operation>> keys = new TreeMap<>();

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list that only grows. Appends answer nothing, so a wrong order of them would show only at the next read; but the
- * longest read of a history tells where each append belongs, and the search is led by that.
+ * The sequential model of an append-only list. Appends return nothing, so a wrong order would show only at the next
+ * read. To avoid that backtracking, the longest read of the history fixes the position of each append.
  */
 final class ListAppendModel implements Model<ListAppendModel.Chain> {
     /**
@@ -125,7 +125,7 @@ final class ListAppendModel implements Model<ListAppendModel.Chain> {
             return new Step<>(new Chain(state, element), null);
         }
         String place = position == null ? "not among the first " + shown : "as number " + (position + 1);
-        return new Step<>(state, "no place as number " + (state.size + 1) + ", the longest read has it " + place);
+        return new Step<>(state, "not possible as number " + (state.size + 1) + ", the longest read has it " + place);
     }
 
     @Override

@@ -4,48 +4,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one object does when its operations come one after the other: the specification that concurrent histories are
- * compared with. {@link Models} has the usual ones.
+ * The sequential specification of one object, against which concurrent histories are checked. {@link Models} provides
+ * common ones.
  *
- * <p>Objects of different keys must not know each other; whoever wants to judge something that spans keys (transfers
- * between accounts) records all of it under one key.
+ * <p>Objects with different keys must be independent. To check operations that span keys, such as transfers between
+ * accounts, record them all under one key.
  *
- * @param <S> state of one object; immutable, with {@code equals} and {@code hashCode} over everything that matters
+ * @param <S> state of one object; immutable, with {@code equals} and {@code hashCode} that cover all relevant fields
  */
 public interface Model<S> {
     /**
-     * What an operation does.
+     * The effect of one operation.
      *
-     * @param state state after it
-     * @param answer what a caller is told, null for nothing or for an absent object
+     * @param state the state after the operation
+     * @param answer the result; null if there is none or the object is absent
      * @param <S> state of one object
      */
     record Step<S>(S state, @Nullable String answer) {}
 
     /**
-     * State of an object that nobody has touched.
+     * Returns the initial state of an object.
      *
-     * @return the first state
+     * @return the initial state
      */
     S initial();
 
     /**
-     * Carries out an operation: a function of its arguments, without side effects.
+     * Applies an operation. This must be a pure function of its arguments.
      *
-     * @param state state before it
-     * @param action what is asked for
-     * @return state after it, and the answer
+     * @param state the state before the operation
+     * @param action the operation
+     * @return the new state and the result
      * @throws IllegalArgumentException if the model does not know the verb
      */
     Step<S> step(S state, Action action);
 
     /**
-     * The model for the operations of one key of one history. Here a model may refuse what it could not judge well, and
-     * may draw conclusions from the whole history that spare the search false starts; never may they change a verdict.
+     * Returns the model to use for the operations of one key. An implementation may reject a history that it cannot
+     * check well. It may also use the whole history to prune the search, provided that this never changes a verdict.
      *
-     * @param operations those of one key, failed ones too
-     * @return this model, or one that knows more
-     * @throws IllegalArgumentException with the reason, for example because two writes have the same value
+     * @param operations the operations of one key, including failed ones
+     * @return this model, or a specialized one
+     * @throws IllegalArgumentException if the history is rejected, for example because two writes have the same value
      */
     default Model<S> over(List<Operation> operations) {
         return this;

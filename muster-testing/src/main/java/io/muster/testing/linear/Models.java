@@ -1,24 +1,24 @@
 package io.muster.testing.linear;
 
-/** The usual objects. Each verb is followed by its arguments and by what the model answers. */
+/** Models of common objects. Each method lists the verbs of its model with their arguments and results. */
 public final class Models {
     private Models() {}
 
     /**
-     * A register whose writes all have different values, so that each read names the write that it saw: the model that
-     * finds most. {@code read} answers the value, null before the first write; {@code write v} answers nothing; {@code
-     * cas expected v} answers {@code true} or {@code false}.
+     * Returns the model of a register with unique values. Each read identifies the write that it saw, so this model
+     * finds the most violations. {@code read} returns the value, or null before the first write; {@code write v}
+     * returns nothing; {@code cas expected v} returns {@code true} or {@code false}.
      *
-     * @return the model; it refuses histories with two writes of the same value
+     * @return the model; it rejects histories with two writes of the same value
      */
     public static Model<?> register() {
         return new RegisterModel();
     }
 
     /**
-     * A map from keys to values. {@code get} answers the value, null if absent; {@code put v} and {@code delete} answer
-     * nothing, {@code get-and-put v} and {@code get-and-delete} the value before; {@code put-if-absent v} and {@code
-     * cas expected v} answer {@code true} or {@code false}. Values that are never written twice make it find more.
+     * Returns the model of a map. {@code get} returns the value, or null if absent; {@code put v} and {@code delete}
+     * return nothing; {@code get-and-put v} and {@code get-and-delete} return the previous value; {@code put-if-absent
+     * v} and {@code cas expected v} return {@code true} or {@code false}. Unique values let it find more violations.
      *
      * @return the model
      */
@@ -27,8 +27,8 @@ public final class Models {
     }
 
     /**
-     * A counter that starts at 0. {@code get} answers its value; {@code add n} answers nothing, {@code add-and-get n}
-     * the value after, in decimal; {@code n} may be negative.
+     * Returns the model of a counter that starts at 0. {@code get} returns the value; {@code add n} returns nothing;
+     * {@code add-and-get n} returns the new value in decimal. {@code n} may be negative.
      *
      * @return the model
      */
@@ -37,10 +37,10 @@ public final class Models {
     }
 
     /**
-     * A list that only grows, whose elements are all different and hold no comma. {@code append e} answers nothing;
-     * {@code read} answers the elements in order with commas between them, the empty text at first.
+     * Returns the model of an append-only list whose elements are unique and contain no comma. {@code append e} returns
+     * nothing; {@code read} returns the elements in order, separated by commas, or the empty string for an empty list.
      *
-     * @return the model; it refuses histories that append the same element twice
+     * @return the model; it rejects histories that append the same element twice
      */
     public static Model<?> listAppend() {
         return new ListAppendModel();
@@ -48,6 +48,6 @@ public final class Models {
 
     /** What a model says to a verb that it does not know. */
     static IllegalArgumentException unknown(Action action, String verbs) {
-        return new IllegalArgumentException("'" + action + "' is none of the operations of this model: " + verbs);
+        return new IllegalArgumentException("'" + action + "' is not an operation of this model, which supports: " + verbs);
     }
 }

@@ -1,24 +1,26 @@
 package io.muster.testing.linear;
 
 /**
- * One call of a history. Times are of any clock that is the same for all callers; of two operations that touch in time
- * (one returns when the other is called) neither counts as the earlier one.
+ * One call in a history. Times may come from any clock that all callers share. If one operation returns at the same
+ * time as another is called, the two are concurrent.
  *
- * @param process who called; only for the reader of a history
- * @param action what was asked for
- * @param called when, read before the request left
- * @param returned when, read after the answer had arrived; {@link #NEVER} if none did
+ * @param process number of the caller; informational only
+ * @param action the request
+ * @param called time of the call, taken before the request was sent
+ * @param returned time of the return, taken after the response arrived; {@link #NEVER} if none did
  * @param outcome how it ended
  */
 public record Operation(int process, Action action, long called, long returned, Outcome outcome) {
-    /** Time of return of a call that was still open when the history ended. */
+    /** The return time of a call that was still in flight when the history ended. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Checks that the call returned after it began, and that what never returned has no answer. */
+    /**
+     * Checks that the call did not return before it began, and that a call that never returned has an unknown outcome.
+     */
     public Operation {
         if (returned < called) {
-            throw new IllegalArgumentException("'" + action + "' called at " + called + " returned before, at "
-                    + returned + ": give both times of the same clock");
+            throw new IllegalArgumentException("'" + action + "' called at " + called + " returned earlier, at "
+                    + returned + ": take both times from the same clock");
         }
         if (returned == NEVER && !(outcome instanceof Outcome.Unknown)) {
             throw new IllegalArgumentException(
@@ -26,7 +28,7 @@ public record Operation(int process, Action action, long called, long returned, 
         }
     }
 
-    /** The operation as a line of a history. */
+    /** Returns the operation in the text format of a history. */
     @Override
     public String toString() {
         return HistoryText.of(this);

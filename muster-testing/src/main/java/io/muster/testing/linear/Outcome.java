@@ -5,15 +5,15 @@ import org.jspecify.annotations.Nullable;
 /** How a call ended, as far as its caller knows. */
 public sealed interface Outcome {
     /**
-     * It took effect, once, between call and return, and this was the answer.
+     * The call took effect once, between its start and its return.
      *
-     * @param value the answer, null if there was nothing to say or the object was absent
+     * @param value the result; null if there is none or the object was absent
      */
     record Ok(@Nullable String value) implements Outcome {}
 
-    /** It never takes effect: a definite failure. Also right for every call that only reads and got no answer. */
+    /** The call failed definitely and never takes effect. Also use this for a read that got no response. */
     record Failed() implements Outcome {}
 
-    /** Nobody knows: it takes effect once at any time after its call, even long after the caller gave up, or never. */
+    /** The call takes effect at most once, at any time after its start, even long after the caller gave up. */
     record Unknown() implements Outcome {}
 }

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down what callers do, for any number of threads. {@link #call} stands directly before the request leaves, and
- * one of {@link Call#ok}, {@link Call#failed} and {@link Call#unknown} directly after it is known how the call ended:
+ * Records calls and their outcomes from any number of threads. Invoke {@link #call} immediately before sending a
+ * request, and {@link Call#ok}, {@link Call#failed} or {@link Call#unknown} as soon as the outcome is known:
  *
  * <pre>
  * Recorder.Call call = recorder.call(7, "put", "k1", "v42");
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * }
  * </pre>
  *
- * <p>Every moment gets a time of its own, later than all moments before it, even if the clock stands still or goes
- * back: so the order of calls and returns is exact, which makes the judgement as strict as it can be.
+ * <p>Timestamps increase strictly, even if the clock stands still or goes back. The order of calls and returns is
+ * therefore exact, which makes the check as strict as possible.
  */
 public final class Recorder {
-    /** Most operations that one recorder keeps. */
+    /** The maximum number of operations in one recorder. */
     public static final int OPERATIONS_MAX = 5_000_000;
 
     private final LongSupplier clock;
@@ -32,15 +32,16 @@ public final class Recorder {
 
     private long last = Long.MIN_VALUE;
 
-    /** Records by the clock of this JVM: nanoseconds since now. */
+    /** Creates a recorder that measures nanoseconds since its creation. */
     public Recorder() {
         this(sinceNow());
     }
 
     /**
-     * Records by another clock, for example a simulated one, or one that always says 0: then times only count moments.
+     * Creates a recorder with a custom clock, such as a simulated one. With a clock that always returns 0, timestamps
+     * simply count events.
      *
-     * @param clock the time now
+     * @param clock supplies the current time
      */
     public Recorder(LongSupplier clock) {
         this.clock = clock;
@@ -51,7 +52,7 @@ public final class Recorder {
         return () -> System.nanoTime() - start;
     }
 
-    /** One call under way. */
+    /** A call in flight. */
     public final class Call {
         private final int process;
         private final Action action;
@@ -65,32 +66,32 @@ public final class Recorder {
             this.called = called;
         }
 
-        /** It took effect and had nothing to answer. */
+        /** Records that the call succeeded without a result. */
         public void ok() {
             ok(null);
         }
 
         /**
-         * It took effect.
+         * Records that the call succeeded.
          *
-         * @param value the answer, null if the object was absent
+         * @param value the result, null if the object was absent
          */
         public void ok(@Nullable String value) {
             end(new Outcome.Ok(value));
         }
 
-        /** It will never take effect; or it was only a read. */
+        /** Records that the call will never take effect, or that it was a read without a response. */
         public void failed() {
             end(new Outcome.Failed());
         }
 
-        /** The caller gives up without knowing. If an answer arrives after all, {@link #ok} may still tell it. */
+        /** Records that the outcome is unknown. If a response arrives later, {@link #ok} may still be called. */
         public void unknown() {
             end(new Outcome.Unknown());
         }
 
         /**
-         * It failed, and the error says whether definitely.
+         * Records a failure whose outcome is either definite or unknown.
          *
          * @param definite true for {@link #failed}, false for {@link #unknown}
          */
@@ -106,7 +107,7 @@ public final class Recorder {
                     returned = moment();
                 } else if (!outcome.equals(how)) {
                     throw new IllegalStateException(
-                            "call '" + operation() + "' ends once more, as " + how + ": one call has one answer");
+                            "call '" + operation() + "' was completed a second time, as " + how + ": a call has only one outcome");
                 }
             }
         }
@@ -117,13 +118,13 @@ public final class Recorder {
     }
 
     /**
-     * A call begins.
+     * Records the start of a call.
      *
      * @param process number of the caller
-     * @param verb what to do, as the model names it
-     * @param key to which object
-     * @param arguments what else the verb needs
-     * @return the call, to be told how it ends; until then its outcome is unknown
+     * @param verb the operation, as the model names it
+     * @param key the target object
+     * @param arguments the arguments of the operation
+     * @return the call, whose outcome is unknown until it is recorded
      * @throws IllegalStateException if there are more than {@link #OPERATIONS_MAX}
      */
     public Call call(int process, String verb, String key, String... arguments) {
@@ -131,7 +132,7 @@ public final class Recorder {
         synchronized (this) {
             if (calls.size() >= OPERATIONS_MAX) {
                 throw new IllegalStateException("more than " + OPERATIONS_MAX
-                        + " operations in one history: judge it and begin another with a new recorder");
+                        + " operations in one history: check it and continue with a new recorder");
             }
             Call call = new Call(process, action, moment());
             calls.add(call);
@@ -145,9 +146,9 @@ public final class Recorder {
     }
 
     /**
-     * What was recorded so far.
+     * Returns the history recorded so far.
      *
-     * @return calls in the order in which they began; those under way are unknown
+     * @return the calls in the order in which they began; calls in flight have an unknown outcome
      */
     public synchronized History history() {
         return new History(calls.stream().map(Call::operation).toList());

@@ -3,7 +3,7 @@ package io.muster.testing.linear;
 import java.util.List;
 import java.util.Objects;
 
-/** A register with unique values. */
+/** The sequential model of a register with unique values. */
 final class RegisterModel implements Model<Cell> {
     @Override
     public Cell initial() {

@@ -11,14 +11,14 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for one order of the operations of one key: depth first over the finished operations, on a stack of its
- * own. {@link Linearizability} tells the algorithm; here is what keeps unknown outcomes cheap.
+ * The depth-first search for a linearization of one key, over the completed operations and on an explicit stack.
+ * {@link Linearizability} describes the algorithm. Three rules keep unknown outcomes cheap:
  *
  * <ul>
- *   <li>An operation of unknown outcome takes effect, if it does, directly before a finished operation: it is tried
- *       only when no finished one fits without it, and few of them before many.
- *   <li>Of equal ones the one that was called first goes first: whatever the later one explains, the earlier one does.
- *   <li>What used more of them to reach the same point is not looked at ({@link Seen}).
+ *   <li>An operation of unknown outcome is placed only directly before a completed one. It is tried only when no
+ *       completed operation fits without it, and small sets are tried before large ones.
+ *   <li>Of equal operations, the one called first is used first, because it explains everything that a later one does.
+ *   <li>A configuration that used more of them to reach the same point is skipped ({@link Seen}).
  * </ul>
  */
 final class Search<S> {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The configurations that a search has met (Lowe's memory). A configuration is the set of finished operations that are
- * in order already, the state that they lead to, and the unknown operations that were used on the way. One that used
- * a superset of what another one has used, and else is equal to it, can do nothing that the other one cannot, so it
- * counts as met too.
+ * The cache of configurations that a search has visited (Lowe's memoization). A configuration consists of the completed
+ * operations that are already ordered, the resulting state, and the operations of unknown outcome that were used. It
+ * also counts as visited if it differs from a visited one only by using a superset of unknown operations, because it
+ * then cannot explain more.
  *
- * <p>The set of finished operations is known by a fingerprint of 128 bits, each operation being worth a random number
- * of that size: equal fingerprints of different sets would make the search skip a configuration, and with two million
- * of them the odds are below 1 in 10<sup>25</sup>. State and unknown operations are compared exactly.
+ * <p>The set of completed operations is represented by a 128-bit fingerprint, built from a random number for each
+ * operation. A collision would make the search skip a configuration; with two million configurations the probability is
+ * below 1 in 10<sup>25</sup>. State and unknown operations are compared exactly.
  */
 final class Seen<S> {
     private record Where<S>(long high, long low, S state) {}

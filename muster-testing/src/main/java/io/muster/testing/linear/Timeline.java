@@ -5,11 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Calls and returns of the finished operations that are not yet in order, as a doubly linked list in which an operation
- * is lifted out and put back in constant time. Whoever puts back what was lifted last finds the list as it was.
+ * A doubly linked list of the calls and returns of completed operations that are not yet ordered. Removing and
+ * restoring an operation take constant time. Restoring the most recently removed operation returns the list to its
+ * previous state.
  *
- * <p>Events are numbered in the order of their times, from 0; the head of the list comes before them and stands after
- * them as well. A call comes before a return of the same time: operations that touch are concurrent.
+ * <p>Events are numbered from 0 in time order, and the head is a sentinel at both ends. A call sorts before a return
+ * with the same time, so such operations are concurrent.
  */
 final class Timeline {
     private final int head;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses histories that write one value twice: a read of it could not say which write it saw. */
+/** Rejects histories that write a value twice, because a read of that value would not identify its write. */
 final class Unique {
     private Unique() {}
 
@@ -17,7 +17,7 @@ final class Unique {
             Operation other = value == null ? null : writers.put(value, each);
             if (other != null) {
                 throw new IllegalArgumentException("'" + other + "' and '" + each
-                        + "' write the same value: give each write a value of its own, a serial number for example");
+                        + "' write the same value: give each write a unique value, such as a serial number");
             }
         }
     }

@@ -2,26 +2,26 @@ package io.muster.testing.linear;
 
 import java.util.List;
 
-/** What a check of a history found. */
+/** The result of a linearizability check. */
 public sealed interface Verdict {
     /**
-     * One order explains everything.
+     * The history is linearizable.
      *
-     * @param operations how many were judged, those that failed not counted
+     * @param operations number of operations checked, excluding failed ones
      * @param unknown how many of them have an unknown outcome
-     * @param keys how many objects they were about
-     * @param steps how much work it was
+     * @param keys number of objects
+     * @param steps number of model steps taken
      */
     record Linearizable(int operations, int unknown, int keys, long steps) implements Verdict {}
 
     /**
-     * No order explains what the callers of one key were told.
+     * The history of one key is not linearizable.
      *
      * @param key the object
-     * @param prefix the longest beginning that has an order, in that order
-     * @param misfits operations of which none can come next, by their answers: first the one that returned first; what
-     *     was called after its return plays no part
-     * @param explanation all of it as text
+     * @param prefix the longest linearizable prefix, in linearization order
+     * @param misfits the operations whose results prevent them from coming next, starting with the one that returned
+     *     first; operations called after its return are irrelevant
+     * @param explanation a description of the violation
      */
     record Violation(String key, List<Operation> prefix, List<Operation> misfits, String explanation)
             implements Verdict {
@@ -33,13 +33,13 @@ public sealed interface Verdict {
     }
 
     /**
-     * Nobody knows, since the search was given up: counts as a failure. Fewer operations a key, values that never
-     * repeat and fewer unknown outcomes make a history easier to judge.
+     * The search exceeded its budget, which counts as a failure. Fewer operations per key, unique values and fewer
+     * unknown outcomes make a history easier to check.
      *
      * @param key the object
-     * @param operations how many it has
+     * @param operations number of operations on it
      * @param unknown how many of them have an unknown outcome
-     * @param steps how much work was not enough
+     * @param steps number of model steps taken
      */
     record Undecided(String key, int operations, int unknown, long steps) implements Verdict {}
 
@@ -50,7 +50,7 @@ public sealed interface Verdict {
      */
     default void demand() {
         if (this instanceof Linearizable fine && fine.operations == fine.unknown) {
-            throw new AssertionError("no call was answered, so there was nothing to judge: " + text());
+            throw new AssertionError("no call was answered, so there was nothing to check: " + text());
         }
         if (!(this instanceof Linearizable)) {
             throw new AssertionError(text());
@@ -58,7 +58,7 @@ public sealed interface Verdict {
     }
 
     /**
-     * The verdict for a reader.
+     * Returns a description of the verdict.
      *
      * @return one line, or the explanation of a violation
      */
@@ -71,7 +71,7 @@ public sealed interface Verdict {
             case Undecided(String key, int operations, int unknown, long steps) ->
                 "UNKNOWN, which counts as a failure: gave up after " + steps + " steps on key '" + key + "' with "
                         + operations + " operations, " + unknown + " of them of unknown outcome. Record fewer"
-                        + " operations a key, values that never repeat, or fewer unknown outcomes";
+                        + " operations per key, unique values, or fewer unknown outcomes";
         };
     }
 }

@@ -1,11 +1,13 @@
 /**
- * Histories of concurrent callers, and the judgement whether one order explains them: linearizability.
+ * A linearizability checker for histories of concurrent calls.
  *
- * <p>A test asks a {@link io.muster.testing.linear.Recorder} before each call and tells it how the call ended; then
- * {@link io.muster.testing.linear.Linearizability} compares the {@link io.muster.testing.linear.History} with a
- * {@link io.muster.testing.linear.Model}, key by key. Nothing here knows the simulator or a cluster: histories may come
- * from real threads, from processes behind HTTP, or from a file. The recorder is safe for concurrent use; everything
- * else is immutable or confined to the thread that checks. Imports the JDK only.
+ * <p>This package is public API.
+ *
+ * <p>A test records each call and its outcome with a {@link io.muster.testing.linear.Recorder}.
+ * {@link io.muster.testing.linear.Linearizability} then checks the {@link io.muster.testing.linear.History} against a
+ * {@link io.muster.testing.linear.Model}, key by key. The package depends only on the JDK, so histories may come from
+ * the simulator, real threads, processes behind HTTP, or a file. The recorder is thread-safe; everything else is
+ * immutable or confined to the checking thread.
  */
 @NullMarked
 package io.muster.testing.linear;

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A caller that a script leads by the hand: each call goes to the first group of the node that the script names. */
+/** A client for hand-written scenarios. Each call goes to the first group of the node that the test names. */
 public final class Caller {
     /** How long a call has if the script says nothing else. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -189,7 +189,7 @@ public final class Caller {
         if (cause instanceof MusterException ours) {
             return ours;
         }
-        throw new IllegalStateException("a call ended with something that is no failure of ours", cause);
+        throw new IllegalStateException("a call failed with an unexpected exception", cause);
     }
 
     /**

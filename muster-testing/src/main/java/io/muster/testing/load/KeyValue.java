@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model that simulated commands change: keys whose values are the serials of the writes that set them, so that each
- * value tells where it came from. It tells the oracle what it does.
+ * The key-value state machine of simulations. Each value is the serial number of the write that set it, so it
+ * identifies its origin. It reports what it applies to the oracle.
  */
 public final class KeyValue implements SimState {
     private static final int COMMAND_BYTES = 13;
@@ -59,7 +59,7 @@ public final class KeyValue implements SimState {
     static long before(byte[] result) {
         if (result.length != Long.BYTES) {
             throw new InvariantViolation(
-                    "O5", "a write was answered with " + result.length + " bytes of something else");
+                    "O5", "a write was answered with " + result.length + " bytes that are not a valid result");
         }
         return ByteBuffer.wrap(result).getLong();
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * What a simulated read asks for.
+ * The consistency that a simulated read requests.
  *
  * @param consistency its level
  * @param maxMicros bound of a bounded read, else 0

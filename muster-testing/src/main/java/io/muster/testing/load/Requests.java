@@ -3,7 +3,7 @@ package io.muster.testing.load;
 import io.muster.testing.linear.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/** Calls as they stand in a history. */
+/** Converts simulated calls to their form in a history. */
 final class Requests {
     private Requests() {}
 

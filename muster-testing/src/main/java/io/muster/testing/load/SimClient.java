@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller: one call after the other, each through the group of some node, as an application makes it. A write that
- * gets no answer, or one that is worth a retry, is sent again under the same command id, mostly through another node,
- * until the caller's own deadline; only then does the caller learn how it ended.
+ * A simulated client that makes one call at a time through the group of some node, as an application does. It retries a
+ * write that gets no response or a retryable failure under the same command id, usually through another node. The
+ * outcome is recorded only when the write completes or the client's deadline passes.
  */
 final class SimClient {
     private static final long DEADLINE = 8_000_000;
@@ -286,7 +286,7 @@ final class SimClient {
         if (cause instanceof MusterException ours) {
             return ours;
         }
-        throw new IllegalStateException("a call ended with something that is no failure of ours", cause);
+        throw new IllegalStateException("a call failed with an unexpected exception", cause);
     }
 
     private void giveUp(Call call) {

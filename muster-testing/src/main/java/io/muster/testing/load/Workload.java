@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** The callers of one simulation. */
+/** The set of simulated clients of one simulation. */
 public final class Workload {
     private static final long LOOK_BACK = 10_000_000;
     /** For how long they call between two pauses. */

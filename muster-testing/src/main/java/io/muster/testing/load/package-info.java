@@ -1,6 +1,7 @@
 /**
- * Callers of a simulated cluster: what they write and read, how they try again, and the model that their commands
- * change.
+ * The clients of a simulated cluster, their retries, and the state machine that their commands change.
+ *
+ * <p>This package is internal: it may change in any release. {@code Caller} belongs to the unstable scenario kit.
  */
 @NullMarked
 package io.muster.testing.load;

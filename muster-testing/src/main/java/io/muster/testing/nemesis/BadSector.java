@@ -6,7 +6,7 @@ import io.muster.testing.sim.SimWorld;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A sector of a node, anywhere in its files, cannot be read any more. */
+/** Makes a random sector in a node's files unreadable. */
 final class BadSector implements Nemesis {
     @Override
     public String name() {

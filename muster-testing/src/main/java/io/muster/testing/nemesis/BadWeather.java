@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimWorld;
 import io.muster.testing.sim.Weather;
 import java.util.SplittableRandom;
 
-/** Frames get lost, late, doubled and out of order everywhere until the weather changes again. */
+/** Changes the loss, delay, duplication and reordering of frames on all links, until the next such change. */
 final class BadWeather implements Nemesis {
     private final int lossMax;
     private final int doubleMax;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Bits of a node flip at rest, in its log, in its snapshots or in its identity file. In the log never in what the last
- * force has written: there a flip cannot be told from a torn write yet.
+ * Flips stored bits in a node's log, snapshots or identity file. It spares the last fsynced batch of the log, where a
+ * flip is indistinguishable from a torn write.
  */
 final class BitFlips implements Nemesis {
     private static final String IDENTITY = "node.id";

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * An operator who cannot leave the cluster alone: every few seconds nodes lose or get their vote, another one is to
- * lead, or a member is removed and comes back as a new node of the same name. Unlike other harm it is done between
- * events, since each call of the administration waits for its end and lets time pass meanwhile.
+ * Simulates an operator who changes the cluster every few seconds: promotes and demotes nodes, transfers leadership, or
+ * replaces a member with a new node of the same name. Unlike other faults it runs between events, because each
+ * administration call blocks and advances time.
  */
 public final class Churn {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -164,7 +164,7 @@ public final class Churn {
         world.counts().add("votes that came back only without load");
         hush.run();
         if (!promoteAll(core)) {
-            throw new InvariantViolation("L8", "all are healed and nobody writes, but not all get a vote: " + core);
+            throw new InvariantViolation("L8", "all nodes are healed and there are no writes, but not all became voters: " + core);
         }
     }
 
@@ -188,7 +188,7 @@ public final class Churn {
         for (int group = 0; group < world.groups().size(); group++) {
             while (!isLed(core, group)) {
                 if (!world.scheduler().runNext(end)) {
-                    throw new InvariantViolation("L1", "all are healed, but no majority follows a leader: " + core);
+                    throw new InvariantViolation("L1", "all nodes are healed, but no majority follows a leader: " + core);
                 }
             }
         }

@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Somebody sets the wall clock of a node; its monotonic one may run faster or slower from then on. */
+/** Sets the wall clock of a node, and may change the rate of its monotonic clock. */
 final class ClockJump implements Nemesis {
     @Override
     public String name() {

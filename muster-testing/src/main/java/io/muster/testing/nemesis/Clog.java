@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNetwork;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** One direction between two nodes holds everything back for a while, or lets only a trickle through. */
+/** Temporarily blocks or throttles one direction between two nodes. */
 final class Clog implements Nemesis {
     @Override
     public String name() {

@@ -6,8 +6,8 @@ import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
 /**
- * A node loses its data directory and comes back with an empty one. Only if all others know it by the data that it
- * loses, and hold theirs: nobody could help it else.
+ * Restarts a node with an empty data directory. It does so only if all other nodes have recorded the lost directory's
+ * id and still have their own data, because the node could not recover otherwise.
  */
 final class DataLoss implements Nemesis {
     @Override

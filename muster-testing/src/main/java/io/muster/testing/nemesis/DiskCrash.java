@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Stops a machine inside one of its next disk operations: in a write, a force, a roll, or in recovery itself. */
+/** Crashes a machine during one of its next disk operations: a write, an fsync, a segment roll, or recovery itself. */
 final class DiskCrash implements Nemesis {
     @Override
     public String name() {

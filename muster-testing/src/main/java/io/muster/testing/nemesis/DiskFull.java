@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** There is no room for new files on a node for a while. */
+/** Temporarily leaves a node without space for new files. */
 final class DiskFull implements Nemesis {
     @Override
     public String name() {

@@ -3,7 +3,7 @@ package io.muster.testing.nemesis;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Forces of a node hang for a while, or until the faults end, whatever becomes of its process. */
+/** Makes the fsyncs of a node hang, temporarily or until the faults end, even across restarts of its process. */
 final class DiskStall implements Nemesis {
     /** Longer than any run. */
     private static final long FOREVER = 3_600_000_000L;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Stops a node at a named place, the first or a later time that it comes by. */
+/** Crashes a node at a failpoint, on the first or a later pass. */
 final class FailpointCrash implements Nemesis {
     private static final List<Failpoint> PLACES = List.of(Failpoint.values());
     private static final List<Failpoint> FIRST_START = List.of(

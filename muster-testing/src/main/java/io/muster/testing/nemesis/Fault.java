@@ -1,12 +1,12 @@
 package io.muster.testing.nemesis;
 
 /**
- * One fault that was done to a cluster.
+ * The record of one injected fault.
  *
- * @param number under which a run can be told to keep it; the same in every run of a seed
+ * @param number identifies the fault for replay; the same in every run of a seed
  * @param micros simulated time
- * @param kind name of the nemesis, or what else it was
- * @param done to whom, and what, as far as it is known
+ * @param kind name of the nemesis or other source
+ * @param done the affected nodes and the action, as far as known
  */
 public record Fault(int number, long micros, String kind, String done) {
     @Override

@@ -6,7 +6,7 @@ import io.muster.testing.sim.SimWorld;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The next force of a node fails: of a file, with its pages dropped, kept as clean or written, or of a directory. */
+/** Fails a node's next fsync of a directory or a file. The file's pages are then dropped, marked clean or written. */
 final class ForceFails implements Nemesis {
     private static final List<DiskFaults.ForceFailure> KINDS = List.of(DiskFaults.ForceFailure.values());
 

@@ -5,7 +5,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Kills the process of a node: nothing of its page cache is lost, and its peers see their connections break. */
+/** Kills the process of a node. Its page cache survives, and its peers see their connections break. */
 final class Kill implements Nemesis {
     @Override
     public String name() {

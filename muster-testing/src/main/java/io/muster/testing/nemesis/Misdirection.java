@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A write of a node turns out to have landed elsewhere in its log: its own place holds zeros. Never the last one, which
- * cannot be told from one that a power loss took.
+ * Moves a past write to another position in a node's log and leaves zeros in its place. It spares the last write, whose
+ * absence is indistinguishable from a power loss.
  */
 final class Misdirection implements Nemesis {
     @Override

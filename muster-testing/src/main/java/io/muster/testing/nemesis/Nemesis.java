@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** One kind of fault. It does harm when it is told to; what it breaks for a while it mends by itself later. */
+/** One kind of simulated fault. It injects the fault on request and later removes a temporary fault on its own. */
 public interface Nemesis {
     /**
      * What it does, for counts.

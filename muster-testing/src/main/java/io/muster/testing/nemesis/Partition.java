@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Cuts the network in one of its shapes, in both directions or in one, silently or with broken connections, and mends
- * all of it after a while.
+ * Partitions the network in a {@link PartitionShape} and later heals it. Links are cut in one or both directions,
+ * silently or with broken connections.
  */
 final class Partition implements Nemesis {
     private static final List<PartitionShape> SHAPES = List.of(PartitionShape.values());

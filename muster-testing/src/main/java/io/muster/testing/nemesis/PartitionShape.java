@@ -2,7 +2,7 @@ package io.muster.testing.nemesis;
 
 import java.util.SplittableRandom;
 
-/** A shape in which a network falls apart, each with all links cut in both directions or in one only. */
+/** The topology of a network partition. Its links are cut either in both directions or in one. */
 enum PartitionShape {
     /** One node reaches nobody and nobody reaches it; one way: it is only deaf, or only mute. */
     ISOLATE_ONE("isolate one"),

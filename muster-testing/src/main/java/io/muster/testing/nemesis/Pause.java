@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** A node stands still for a while, as under SIGSTOP or in a long collection of garbage. */
+/** Temporarily suspends a node, like SIGSTOP or a long garbage collection. */
 final class Pause implements Nemesis {
     @Override
     public String name() {

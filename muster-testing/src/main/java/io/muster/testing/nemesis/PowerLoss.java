@@ -5,7 +5,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Takes the power from one node, sometimes from all at once: what was not forced is lost, torn or kept. */
+/** Cuts the power of one node, or sometimes of all. Writes that were not fsynced are lost, torn or kept. */
 final class PowerLoss implements Nemesis {
     @Override
     public String name() {

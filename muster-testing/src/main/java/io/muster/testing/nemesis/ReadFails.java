@@ -3,7 +3,9 @@ package io.muster.testing.nemesis;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** The next read of a node fails, in recovery or when a follower that is behind is fed; the one after it succeeds. */
+/**
+ * Fails the next disk read of a node, during recovery or while it catches up a follower. The read after that succeeds.
+ */
 final class ReadFails implements Nemesis {
     @Override
     public String name() {

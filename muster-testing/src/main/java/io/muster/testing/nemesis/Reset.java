@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNetwork;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** Breaks a connection: what is under way is lost, both ends are told, and it is made again at once. */
+/** Resets a connection. Frames in flight are lost, both ends are notified, and they reconnect immediately. */
 final class Reset implements Nemesis {
     @Override
     public String name() {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbered faults of one run: which of them happen, and which have happened. A fault that is left out takes its
- * number and its share of randomness all the same, so that the others stay what they are.
+ * The numbered faults of one run: which are enabled and which have occurred. An omitted fault still consumes its number
+ * and its random draws, so the other faults stay the same.
  */
 public final class Schedule {
     private static final int SHOWN = 40;
@@ -123,7 +123,7 @@ public final class Schedule {
     public String toString() {
         int hidden = Math.max(0, fired.size() - SHOWN);
         StringBuilder text =
-                new StringBuilder("faults: " + fired.size() + (hidden == 0 ? "" : ", of which the last are"));
+                new StringBuilder("faults: " + fired.size() + (hidden == 0 ? "" : ", most recent"));
         fired.stream().skip(hidden).forEach(fault -> text.append('\n').append(fault));
         return text.toString();
     }

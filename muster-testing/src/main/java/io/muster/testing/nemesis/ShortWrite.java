@@ -5,7 +5,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** The next write of a node gets only some of its bytes into the file, and then the disk is full or fails. */
+/** Makes a node's next write store only part of its bytes and then fail with a full disk or an I/O error. */
 final class ShortWrite implements Nemesis {
     @Override
     public String name() {

@@ -4,7 +4,7 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** The state machine of a node takes up to seconds for each batch, for the rest of this life of the node. */
+/** Delays each batch of a node's state machine by up to several seconds, until the node restarts. */
 final class SlowApply implements Nemesis {
     @Override
     public String name() {

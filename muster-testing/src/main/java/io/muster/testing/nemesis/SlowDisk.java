@@ -5,7 +5,7 @@ import io.muster.testing.sim.SimWorld;
 import io.muster.testing.sim.Slowness;
 import java.util.SplittableRandom;
 
-/** The disk of a node takes up to a second longer for each unit, for a while. */
+/** Temporarily delays each write batch on a node's disk by up to a second. */
 final class SlowDisk implements Nemesis {
     @Override
     public String name() {

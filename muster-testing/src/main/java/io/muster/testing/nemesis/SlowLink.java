@@ -3,7 +3,7 @@ package io.muster.testing.nemesis;
 import io.muster.testing.sim.SimWorld;
 import java.util.SplittableRandom;
 
-/** One direction between two nodes becomes slow, until the next partition heals. */
+/** Slows one direction between two nodes until the next partition heals. */
 final class SlowLink implements Nemesis {
     @Override
     public String name() {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The mix of one seed: a subset of all faults, each with its own rhythm, and somebody who starts dead nodes again. All
- * strikes are planned before the first one, and each has a random source of its own: whichever of them are left out,
- * the others happen at the same times and draw the same numbers.
+ * The fault mix of one seed: a subset of all fault kinds, each with its own rate, and the restarts of crashed nodes.
+ * All faults are planned in advance and each has its own random source, so omitting some does not change the timing or
+ * draws of the others.
  */
 public final class Swarm {
     private static final long LOOK_MICROS = 20_000;

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tenants who come and go: groups are created, used and deleted at run time, always under the same few names, on
- * whatever node. Each value is written once, so that an answer shows whose data a group holds: nothing of one that was
- * deleted (S21), and all that was acknowledged since it was created (O7). Done between events, like {@link Churn}.
+ * Creates, uses and deletes groups at run time, on random nodes and under a few reused names. Values are unique, so a
+ * response shows whether a group holds data of a deleted group (S21) or has lost an acknowledged write (O7). Like
+ * {@link Churn}, it runs between events.
  */
 public final class Tenants {
     private static final String KIND = "ledger";
@@ -149,7 +149,7 @@ public final class Tenants {
             world.scheduler().runUntil(world.scheduler().now() + LAST_PAUSE_MICROS);
         }
         if (!done) {
-            throw new InvariantViolation("L3", "nobody could " + what + " a group after the faults");
+            throw new InvariantViolation("L3", "no node could " + what + " a group after the faults");
         }
     }
 
@@ -188,13 +188,13 @@ public final class Tenants {
             throw new InvariantViolation(
                     "S21",
                     "group " + tenant.name + " on " + node.name() + " answers with " + held
-                            + ", but one with all up to " + tenant.gone + " was deleted"
+                            + ", but the group with the values up to " + tenant.gone + " was deleted"
                             + (tenant.exists ? "" : " and none created since"));
         }
         if (!held.containsAll(tenant.acknowledged)) {
             throw new InvariantViolation(
                     "O7",
-                    "group " + tenant.name + " on " + node.name() + " answers with " + held + ", and had acknowledged "
+                    "group " + tenant.name + " on " + node.name() + " answers with " + held + ", but had acknowledged "
                             + tenant.acknowledged);
         }
         if (!tenant.doomed) {

@@ -1,6 +1,8 @@
 /**
- * What goes wrong: one kind of fault per class, and the swarm that mixes them. Each seed draws which kinds it uses, how
- * often and how hard, since a mix of everything at once hides more bugs than it finds.
+ * The faults of the simulator, one kind per class, and the swarm that combines them. Each seed chooses its kinds, rates
+ * and intensities, because enabling everything at once hides more bugs than it finds.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.testing.nemesis;

@@ -1,19 +1,19 @@
 package io.muster.testing.process;
 
 /**
- * What came back from a node.
+ * A node's HTTP response, or the lack of one.
  *
- * @param code HTTP status; {@link #NOT_SENT} or {@link #LOST} if there was no answer
- * @param body text of the answer, or what went wrong
+ * @param code HTTP status; {@link #NOT_SENT} or {@link #LOST} if there was no response
+ * @param body the response body, or a description of the failure
  */
 public record Answer(int code, String body) {
-    /** Code if nobody listened: nothing was sent. */
+    /** The code for a request that was not sent because no connection could be made. */
     public static final int NOT_SENT = -1;
-    /** Code if the connection or the patience ended before an answer. */
+    /** The code for a request whose connection closed or timed out before a response. */
     public static final int LOST = 0;
 
     /**
-     * Tells success.
+     * Returns whether the request succeeded.
      *
      * @return true for 2xx
      */
@@ -22,10 +22,10 @@ public record Answer(int code, String body) {
     }
 
     /**
-     * Value of a field of a flat JSON object; enough for tests, no parser.
+     * Returns a field of a flat JSON object. This is a simple match for tests, not a JSON parser.
      *
      * @param name name of a number, string, boolean or null field
-     * @return its text, empty if it is not there
+     * @return its text, empty if the field is absent
      */
     public String field(String name) {
         int at = body.indexOf("\"" + name + "\":");
@@ -40,10 +40,10 @@ public record Answer(int code, String body) {
     }
 
     /**
-     * What a caller may conclude, by the contract of Muster's answers: 2xx is done, 503 with outcome DEFINITE did not
-     * happen, 504 with outcome UNKNOWN may have, and other 4xx are the service's own.
+     * Classifies the response by Muster's HTTP contract. 2xx succeeded, 503 with outcome DEFINITE had no effect, and
+     * 504 with outcome UNKNOWN may have taken effect. Other 4xx responses are the service's own.
      *
-     * @return the verdict; {@link Verdict#UNEXPECTED} for all that this contract does not know
+     * @return the verdict; {@link Verdict#UNEXPECTED} for any response outside the contract
      */
     public Verdict verdict() {
         String outcome = field("outcome");

@@ -5,18 +5,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waiting with a deadline, for what another process does in its own time. */
+/** Polls a condition with a deadline, for events in other processes. */
 public final class Await {
     private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
     private Await() {}
 
     /**
-     * Looks again and again.
+     * Waits until a condition holds.
      *
-     * @param what what is awaited, as the end of the sentence "waited in vain until ..."
-     * @param patience for how long
-     * @param condition asked every 20 ms and at least once
+     * @param what describes the condition, completing the sentence "timed out waiting until ..."
+     * @param patience the timeout
+     * @param condition evaluated every 20 ms and at least once
      * @throws AssertionError if it did not hold in time
      */
     public static void until(String what, Duration patience, BooleanSupplier condition) {
@@ -28,7 +28,7 @@ public final class Await {
         long end = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waited " + patience.toMillis() + " ms in vain until " + what.get());
+                throw new AssertionError("timed out after " + patience.toMillis() + " ms waiting until " + what.get());
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }

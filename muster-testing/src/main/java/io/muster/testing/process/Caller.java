@@ -6,7 +6,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** One of the callers of a run: talks to its node, or follows whoever answers, and counts every answer. */
+/**
+ * One client of a {@link Run}. It sends requests to a fixed node, or to any node that responds, and counts every
+ * response.
+ */
 public final class Caller {
     /** After a failure; up to four times as long after more: who hammers at nodes keeps them from coming back. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
@@ -34,7 +37,7 @@ public final class Caller {
     }
 
     /**
-     * Who this is.
+     * Returns the number of this caller.
      *
      * @return 0 for the first caller, and so on
      */
@@ -48,7 +51,7 @@ public final class Caller {
     }
 
     /**
-     * Randomness of this caller alone.
+     * Returns this caller's own random generator.
      *
      * @return a generator
      */
@@ -57,7 +60,7 @@ public final class Caller {
     }
 
     /**
-     * Sends a request that changes something, once.
+     * Sends a write once.
      *
      * @param request to be sent to the caller's node
      * @return the answer; ok counts as an acknowledged write
@@ -71,7 +74,7 @@ public final class Caller {
     }
 
     /**
-     * Sends a request that changes nothing, once.
+     * Sends a read once.
      *
      * @param request to be sent to the caller's node
      * @return the answer
@@ -93,9 +96,9 @@ public final class Caller {
     }
 
     /**
-     * The same to another node than the caller's.
+     * Sends a read once, to a node other than the caller's.
      *
-     * @param request to be sent there
+     * @param request to be sent to that node
      * @return the answer
      */
     public Answer readElsewhere(Function<NodeClient, Answer> request) {
@@ -107,10 +110,10 @@ public final class Caller {
     }
 
     /**
-     * Sends a write again and again, to the next node each time, until it is known how it ended. Only for requests that
-     * may be repeated, such as those with an idempotency key.
+     * Retries a write, on the next node each time, until its outcome is known. Use this only for requests that are safe
+     * to repeat, such as those with an idempotency key.
      *
-     * @param request the same each time
+     * @param request the request to repeat
      * @return an answer that is neither UNKNOWN nor DEFINITE
      * @throws AssertionError if there is none within a minute after the run has ended
      */
@@ -134,8 +137,8 @@ public final class Caller {
                 deadline = System.nanoTime() + LAST_PATIENCE.toNanos();
             }
             if (deadline != Long.MAX_VALUE && System.nanoTime() - deadline > 0) {
-                throw new AssertionError("no node has settled a write within " + LAST_PATIENCE
-                        + " after the run, the last answer was: " + answer);
+                throw new AssertionError("the outcome of a write is still unknown " + LAST_PATIENCE
+                        + " after the run; the last answer was: " + answer);
             }
         }
     }

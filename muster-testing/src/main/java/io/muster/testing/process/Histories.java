@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps what the callers of a run were told, in one file for each workload, beside what the nodes have printed.
+ * Saves the history of each workload of a run to a file next to the nodes' output.
  *
  * @param run name of the run
- * @param output of a node
- * @param workloads of which some write down their calls
+ * @param output the output file of a node
+ * @param workloads the workloads, some of which record a history
  */
 record Histories(String run, Path output, List<Workload> workloads) {
     /** Writes all that is known now, over what was written before; returns the files. */
@@ -31,7 +31,7 @@ record Histories(String run, Path output, List<Workload> workloads) {
             history.write(file);
             return file;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot keep the history in " + file, e);
+            throw new UncheckedIOException("cannot save the history to " + file, e);
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a process holds of the system. Two kinds of descriptors are not counted, since they come and go with the work:
- * files that exist, of which a log has as many as it needs, and open connections with those who call the service.
+ * The threads and file descriptors that a process holds. Two kinds of descriptors vary with the load and are not
+ * counted: existing files, such as log segments, and open client connections.
  *
  * @param threads all threads
  * @param descriptors sockets, pipes, selectors and deleted files

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds nodes that do not give back what they took: compares what each of them holds when it is ready and nobody has
- * called yet with what it holds when all is quiet again. One leaked socket or thread for each connection, or for each
- * restart of a peer, shows as soon as there were more of them than {@link #MORE}.
+ * Detects thread and descriptor leaks by comparing what each node holds before the first call with what it holds when
+ * idle at the end. A leak per connection or per peer restart is detected once it exceeds {@link #MORE}.
  */
 final class Leaks {
     /** Servers keep threads that have nothing to do for a minute, most of them. */
@@ -43,7 +42,7 @@ final class Leaks {
         before.forEach((node, first) -> {
             Holdings most = first.plus(MORE);
             Await.until(
-                    () -> "node " + node.id() + " gives back what it took: " + first + " when it was ready, "
+                    () -> "node " + node.id() + " releases its resources: " + first + " when it was ready, "
                             + node.holdings().map(Holdings::toString).orElse("nothing") + " at the end",
                     patience,
                     () -> node.holdings().filter(now -> now.within(most)).isPresent());

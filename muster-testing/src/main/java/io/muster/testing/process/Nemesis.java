@@ -1,24 +1,23 @@
 package io.muster.testing.process;
 
 /**
- * Does harm, shows that the harm was real, and undoes it. Whoever uses one may rely on this: when {@link #strike}
- * returns with {@link Strike.Happened}, the fault was there, and the cluster is whole again.
+ * Injects a fault, verifies that it took effect, and removes it. When {@link #strike} returns {@link Strike.Happened},
+ * the fault has occurred and the cluster is healthy again.
  */
 public interface Nemesis {
     /**
-     * What the report calls it.
+     * Returns the name of the fault for reports.
      *
      * @return a short name
      */
     String kind();
 
     /**
-     * Strikes once.
+     * Injects the fault once.
      *
-     * @param scene where
-     * @return what happened
-     * @throws AssertionError if the fault could not be shown to be real, or if the cluster did not live up to what is
-     *     promised for it
+     * @param scene the cluster and its callers
+     * @return the result
+     * @throws AssertionError if the fault could not be verified, or the cluster violated a guarantee during it
      */
     Strike strike(Scene scene);
 }

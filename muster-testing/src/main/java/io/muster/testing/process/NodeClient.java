@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP with one node. Sends everything once; what got no answer is never repeated behind the caller's back. */
+/** An HTTP client for one node. It sends each request once and never retries. */
 public final class NodeClient {
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -26,10 +26,10 @@ public final class NodeClient {
     private final @Nullable AtomicReference<String> session;
 
     /**
-     * A client.
+     * Creates a client.
      *
      * @param port HTTP port on the loopback address
-     * @param patience how long to wait for an answer
+     * @param patience the response timeout
      */
     public NodeClient(int port, Duration patience) {
         this(port, patience, null);
@@ -42,9 +42,10 @@ public final class NodeClient {
     }
 
     /**
-     * The same for a client that hands back the header {@code Muster-Session} of its last answer.
+     * Returns a client that sends the {@code Muster-Session} header of its last response with each request.
      *
-     * @param kept its last session, empty at first; the same one for all nodes that this client calls
+     * @param kept holds the last session, initially empty; share it among the clients for all nodes that one caller
+     *     uses
      * @return a client
      */
     public NodeClient in(AtomicReference<String> kept) {
@@ -52,9 +53,9 @@ public final class NodeClient {
     }
 
     /**
-     * The same with another patience.
+     * Returns a client with a different timeout.
      *
-     * @param other how long to wait for an answer
+     * @param other the response timeout
      * @return a client
      */
     public NodeClient within(Duration other) {

@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node in a process of its own. Its output is kept in a file, over all its lives. A second process watches this
- * JVM through a pipe and kills the node when the pipe breaks, so that no node is left behind whatever ends the tests.
+ * A node that runs in its own process. The output of all its incarnations goes to one file. A watchdog process holds a
+ * pipe to this JVM and kills the node when the pipe closes, so no node outlives the tests.
  */
 public final class NodeProcess {
-    /** SIGKILL as an exit code: 128 and the number of the signal. */
+    /** The exit code after SIGKILL: 128 plus the signal number. */
     public static final int KILLED = 137;
 
     private static final Duration PATIENCE = Duration.ofSeconds(12);
@@ -57,7 +57,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Who it is.
+     * Returns the node id.
      *
      * @return its node id
      */
@@ -66,7 +66,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Where it answers.
+     * Returns the HTTP port.
      *
      * @return its HTTP port on the loopback address
      */
@@ -75,7 +75,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Where it listens for its peers itself, behind all proxies.
+     * Returns the port on which the node itself listens for peers, behind the proxies.
      *
      * @return its cluster port on the loopback address
      */
@@ -84,7 +84,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Where its data is.
+     * Returns the data directory.
      *
      * @return the directory; it exists once the node has made it
      */
@@ -93,18 +93,18 @@ public final class NodeProcess {
     }
 
     /**
-     * What it has printed.
+     * Returns the output file.
      *
-     * @return the file, with the output of all its lives
+     * @return the file, with the output of all incarnations
      */
     public Path output() {
         return output;
     }
 
-    /** Starts it, for the first time or again. */
+    /** Starts or restarts the process. */
     public void start() {
         if (alive()) {
-            throw new IllegalStateException("node " + id + " is running already");
+            throw new IllegalStateException("node " + id + " is already running");
         }
         try {
             Files.createDirectories(output.toAbsolutePath().getParent());
@@ -141,7 +141,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Tells whether the process exists; a paused one does.
+     * Returns whether the process exists. A paused process does.
      *
      * @return false before the start and after the end
      */
@@ -151,7 +151,7 @@ public final class NodeProcess {
     }
 
     /**
-     * How its last life ended.
+     * Returns the exit code of the last incarnation.
      *
      * @return exit code, empty while it runs
      */
@@ -160,7 +160,7 @@ public final class NodeProcess {
         return current == null || current.isAlive() ? OptionalInt.empty() : OptionalInt.of(current.exitValue());
     }
 
-    /** SIGKILL, and waits until the process is gone. Does nothing if it is. */
+    /** Sends SIGKILL and waits for the process to exit. Does nothing if it has already exited. */
     public void kill() {
         Process current = process;
         if (current == null) {
@@ -172,15 +172,15 @@ public final class NodeProcess {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while killing node " + id, e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("node " + id + " does not die", e);
+            throw new IllegalStateException("node " + id + " did not exit after SIGKILL", e);
         }
     }
 
     /**
-     * SIGTERM.
+     * Sends SIGTERM and waits for the process to exit.
      *
-     * @param patience how long it may take to end
-     * @return true if it ended by itself in time
+     * @param patience the timeout
+     * @return true if it exited in time
      */
     public boolean stop(Duration patience) {
         process().destroy();
@@ -188,9 +188,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Waits for the end of the process.
+     * Waits for the process to exit.
      *
-     * @param patience for how long
+     * @param patience the timeout
      * @return true if it has ended
      */
     public boolean ended(Duration patience) {
@@ -198,24 +198,24 @@ public final class NodeProcess {
             return process().waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for the end of node " + id, e);
+            throw new IllegalStateException("interrupted while waiting for the exit of node " + id, e);
         }
     }
 
-    /** SIGSTOP, and waits until the system says that the process is stopped. */
+    /** Sends SIGSTOP and waits until the system reports the process as stopped. */
     public void pause() {
         signal("STOP");
         Await.until("node " + id + " is stopped", SYSTEM_PATIENCE, this::paused);
     }
 
-    /** SIGCONT, and waits until the process runs again. */
+    /** Sends SIGCONT and waits until the process runs again. */
     public void resume() {
         signal("CONT");
         Await.until("node " + id + " runs again", SYSTEM_PATIENCE, () -> !paused());
     }
 
     /**
-     * Tells whether the process is stopped by a signal.
+     * Returns whether the process is stopped by a signal.
      *
      * @return true between {@link #pause()} and {@link #resume()}
      */
@@ -251,7 +251,7 @@ public final class NodeProcess {
     }
 
     /**
-     * HTTP with this node, with a patience that is longer than that of its own calls.
+     * Returns an HTTP client whose timeout is longer than the node's own call timeouts.
      *
      * @return a client
      */
@@ -260,7 +260,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Asks for readiness.
+     * Queries the readiness check.
      *
      * @return whether {@code /health/ready} answers 200
      */
@@ -269,7 +269,7 @@ public final class NodeProcess {
     }
 
     /**
-     * What the node knows.
+     * Queries the node's status.
      *
      * @return answer of {@code /muster/status}
      */
@@ -283,7 +283,7 @@ public final class NodeProcess {
     }
 
     /**
-     * What this life of the node has printed.
+     * Returns the output of the current incarnation.
      *
      * @return text since the last start, its last 64 KiB if it is longer; {@link #firstLine(String)} searches all
      */
@@ -292,9 +292,9 @@ public final class NodeProcess {
     }
 
     /**
-     * Where what it prints from now on begins.
+     * Returns the current position in the output file.
      *
-     * @return bytes that all its lives have printed so far, for {@link #firstLine(String, long)}
+     * @return bytes printed by all incarnations so far, for {@link #firstLine(String, long)}
      */
     public long printedBytes() {
         try {
@@ -305,7 +305,7 @@ public final class NodeProcess {
     }
 
     /**
-     * Searches all that this life of the node has printed, however much that is.
+     * Searches the whole output of the current incarnation.
      *
      * @param text a part of one line
      * @return the first line with it, empty if there is none yet
@@ -315,10 +315,10 @@ public final class NodeProcess {
     }
 
     /**
-     * Searches all that it has printed since some moment, however much that is.
+     * Searches the whole output after a position.
      *
      * @param text a part of one line
-     * @param since what {@link #printedBytes()} said at that moment
+     * @param since a position returned by {@link #printedBytes()}
      * @return the first line with it, empty if there is none yet
      */
     public Optional<String> firstLine(String text, long since) {
@@ -345,7 +345,7 @@ public final class NodeProcess {
     }
 
     private UncheckedIOException unreadable(IOException cause) {
-        return new UncheckedIOException("cannot read what node " + id + " has printed", cause);
+        return new UncheckedIOException("cannot read the output of node " + id, cause);
     }
 
     /** The end of what it has printed in any life. */

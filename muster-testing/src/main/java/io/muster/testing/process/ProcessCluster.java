@@ -14,17 +14,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Some nodes on the loopback address, each in a process of its own and with its own data directory, every one behind a
- * proxy for every other one. The command line says with placeholders where the kit's choices go:
+ * A cluster of node processes on the loopback address. Each node has its own data directory and reaches every other
+ * node through a proxy. The command line may contain these placeholders:
  *
  * <ul>
- *   <li>{@code {id}}: node id, n1, n2, ...
- *   <li>{@code {http}}: port on which the node shall answer HTTP
- *   <li>{@code {port}}: port on which it shall listen for its peers
- *   <li>{@code {peers}}: value for {@code muster.peers}; the addresses of the others are those of proxies
- *   <li>{@code {advertise}}: value for {@code muster.node.advertise}; nobody is there if there are proxies, since nodes
- *       that cannot reach each other through them would try that address next
- *   <li>{@code {data}}: its data directory
+ *   <li>{@code {id}}: the node id: n1, n2, ...
+ *   <li>{@code {http}}: the HTTP port
+ *   <li>{@code {port}}: the port on which the node listens for peers
+ *   <li>{@code {peers}}: the value for {@code muster.peers}, with proxy addresses for the other nodes
+ *   <li>{@code {advertise}}: the value for {@code muster.node.advertise}. With proxies this is an unused address,
+ *       because nodes would otherwise use it to bypass a faulty proxy
+ *   <li>{@code {data}}: the data directory
  * </ul>
  */
 public final class ProcessCluster implements AutoCloseable {
@@ -74,7 +74,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster and returns at once; {@link #awaitReady()} waits for it.
+     * Starts a cluster and returns immediately. Use {@link #awaitReady()} to wait for it.
      *
      * @param size number of nodes
      * @param directory for data and output of the nodes
@@ -86,7 +86,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster in which the nodes reach each other directly, to be measured: there are no {@link #links()}.
+     * Starts a cluster whose nodes connect directly, for measurements. It has no {@link #links()}.
      *
      * @param size number of nodes
      * @param directory for data and output of the nodes
@@ -99,7 +99,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private static ProcessCluster start(int size, Path directory, List<String> command, boolean proxies) {
         if (size < 1 || size > 9) {
-            throw new IllegalArgumentException("a cluster of " + size + " processes on one machine: take 1 to 9");
+            throw new IllegalArgumentException("invalid cluster size " + size + ": must be 1 to 9 processes");
         }
         ProcessCluster cluster = new ProcessCluster(size, directory, command, proxies);
         try {
@@ -112,10 +112,10 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * The command line of a jar that reads its configuration from system properties, as MicroProfile Config does, with
-     * the {@code java} of this JVM.
+     * Builds the command line for a jar that reads its configuration from system properties, as MicroProfile Config
+     * does. It uses the {@code java} executable of this JVM.
      *
-     * @param jar a jar that can be run
+     * @param jar an executable jar
      * @param options more options for {@code java}, before {@code -jar}
      * @return command line with placeholders
      */
@@ -131,7 +131,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * All nodes.
+     * Returns all nodes.
      *
      * @return in order of their ids
      */
@@ -140,7 +140,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * One node.
+     * Returns the node with an id.
      *
      * @param id its id
      * @return the node
@@ -153,9 +153,9 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * All nodes but one.
+     * Returns all nodes except one.
      *
-     * @param node the one
+     * @param node the node to exclude
      * @return the others
      */
     public List<NodeProcess> others(NodeProcess node) {
@@ -163,7 +163,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * What lies between the nodes.
+     * Returns the proxied links between the nodes.
      *
      * @return all links, named by node ids
      */
@@ -171,7 +171,7 @@ public final class ProcessCluster implements AutoCloseable {
         return links;
     }
 
-    /** Waits until all nodes that run are ready. */
+    /** Waits until all running nodes are ready. */
     public void awaitReady() {
         for (NodeProcess node : nodes) {
             if (node.alive()) {
@@ -183,21 +183,21 @@ public final class ProcessCluster implements AutoCloseable {
     /**
      * Waits until one node is ready.
      *
-     * @param node which runs
+     * @param node a running node
      */
     public void awaitReady(NodeProcess node) {
         Await.until("node " + node.id() + " is ready", START_PATIENCE, () -> {
             if (!node.alive()) {
-                throw new AssertionError("node " + node.id() + " ended with exit code " + node.exitCode());
+                throw new AssertionError("node " + node.id() + " exited with code " + node.exitCode());
             }
             return node.ready();
         });
     }
 
     /**
-     * The leader by the word of all nodes.
+     * Waits until all running nodes agree on a leader.
      *
-     * @return the node that all nodes which run call their leader
+     * @return the leader
      */
     public NodeProcess leader() {
         return leader(
@@ -205,10 +205,10 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * The leader by the word of some nodes.
+     * Waits until the given nodes agree on a leader among them.
      *
-     * @param among those who are asked
-     * @return the one of them that all of them call their leader
+     * @param among the nodes to query
+     * @return the leader
      */
     public NodeProcess leader(Collection<NodeProcess> among) {
         List<NodeProcess> found = new ArrayList<>();
@@ -225,12 +225,12 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes have applied the same, and demands that their states are equal then.
+     * Waits until all nodes have applied the same index, then asserts that their state digests are equal.
      *
-     * @throws AssertionError if they never come level, or if replicas differ
+     * @throws AssertionError if the nodes do not catch up with each other, or the replicas differ
      */
     public void awaitEqualDigests() {
-        Await.until("all nodes have applied the same", LEADER_PATIENCE, () -> {
+        Await.until("all nodes have applied the same index", LEADER_PATIENCE, () -> {
             List<Answer> all = nodes.stream().map(NodeProcess::status).toList();
             long applied = all.stream()
                     .map(status -> status.field("appliedIndex"))
@@ -245,17 +245,17 @@ public final class ProcessCluster implements AutoCloseable {
             }
             if (all.stream()
                     .anyMatch(status -> status.ok() && status.field("digest").isEmpty())) {
-                throw new AssertionError("a status without the field 'digest' says nothing of the state: " + all);
+                throw new AssertionError("cannot compare states: a status has no 'digest' field: " + all);
             }
             return applied == 1 && all.stream().allMatch(Answer::ok);
         });
     }
 
     /**
-     * A failure together with the end of what every node has printed.
+     * Wraps a failure in an error that includes the last output of every node.
      *
-     * @param cause what failed
-     * @return to be thrown
+     * @param cause the failure
+     * @return the error to throw
      */
     public AssertionError failure(Throwable cause) {
         StringBuilder text = new StringBuilder(Objects.toString(cause.getMessage(), cause.toString()));
@@ -273,7 +273,7 @@ public final class ProcessCluster implements AutoCloseable {
         return new AssertionError(text.toString(), cause);
     }
 
-    /** Kills all nodes and closes all proxies. Data and output stay. */
+    /** Kills all nodes and closes all proxies. Data and output are kept. */
     @Override
     public void close() {
         nodes.forEach(NodeProcess::kill);

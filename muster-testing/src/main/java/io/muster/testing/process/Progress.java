@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** What the callers of a run have been told so far. Safe for any number of threads. */
+/** Counts the responses that the callers of a run have received. Thread-safe. */
 public final class Progress {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int UNEXPECTED_KEPT = 20;
@@ -56,7 +56,7 @@ public final class Progress {
     }
 
     /**
-     * Writes that were acknowledged.
+     * Returns the number of acknowledged writes.
      *
      * @return how many so far
      */
@@ -65,10 +65,10 @@ public final class Progress {
     }
 
     /**
-     * Waits until more writes have been acknowledged: the proof that the cluster goes on in spite of a fault.
+     * Waits for further acknowledged writes, which shows that the cluster makes progress despite a fault.
      *
-     * @param more how many more than now
-     * @throws AssertionError if there were not so many within a minute
+     * @param more number of additional writes
+     * @throws AssertionError if they are not acknowledged within a minute
      */
     public void await(int more) {
         long goal = writes() + more;
@@ -76,10 +76,10 @@ public final class Progress {
     }
 
     /**
-     * Longest time without an acknowledged write since the last call of this method, with the time that has passed
-     * since the last one: how long a fault was felt, if it is asked before and after.
+     * Returns the longest time without an acknowledged write since the previous call of this method, including the time
+     * since the last write. Call it before and after a fault to measure the outage.
      *
-     * @return how long nothing was acknowledged
+     * @return the longest gap
      */
     public synchronized Duration takeGap() {
         long longest = Math.max(recentGapNanos, System.nanoTime() - lastAcknowledgedAt);
@@ -88,9 +88,9 @@ public final class Progress {
     }
 
     /**
-     * Answers of one meaning.
+     * Returns the number of responses with a verdict.
      *
-     * @param verdict the meaning
+     * @param verdict the verdict
      * @return how many so far
      */
     public synchronized long count(Verdict verdict) {

@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes nodes at their word: who is ready knows a leader that reaches a quorum, and so refuses no linearizable read for
- * want of one.
+ * Checks that readiness is truthful: a ready node knows a leader with a quorum, so it must not refuse linearizable
+ * reads for lack of one.
  *
- * <p>Both may be true in turn while leaders change. So a node is blamed only if it was ready before, between and after
- * several such refusals in a row. Each of them takes an election timeout, since a read waits that long for a leader,
- * and a node says for one and a half of them that it is ready after it has heard of a quorum. Other failures of reads,
- * those that took too long among them, prove nothing: the machine may be slow.
+ * <p>During a leader change, a node can be ready and then refuse a read. The check therefore fails only if the node was
+ * ready before, between and after several consecutive refusals. Each refusal takes one election timeout, while a node
+ * stays ready for one and a half timeouts after its last quorum contact. Other read failures, including timeouts, are
+ * ignored because the machine may be slow.
  */
 final class ReadinessWatch {
     /** From one question to the next at least, for services whose reads wait for a shorter time: the usual timeout. */
@@ -44,8 +44,8 @@ final class ReadinessWatch {
             if (node.ready()) {
                 Scene.demand(
                         refusals < REFUSALS,
-                        "node " + node.id() + " says that it is ready, and has refused " + refusals
-                                + " linearizable reads in a row since it knows no leader with a quorum");
+                        "node " + node.id() + " reports that it is ready, but refused " + refusals
+                                + " linearizable reads in a row because it knows no leader with a quorum");
                 Answer answer = node.http().get(readPath);
                 refusals = answer.field("code").equals(NoQuorumException.CODE) ? refusals + 1 : 0;
             } else {

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a run has shown, once all its checks have passed.
+ * The summary of a run that passed all its checks.
  *
  * @param name of the run
- * @param time how long the callers called
- * @param outcomes answers by what they mean
+ * @param time duration of the load
+ * @param outcomes number of responses by verdict
  * @param faults how often each kind of fault happened
  * @param skipped how often each kind of fault, or a check, was skipped, with the reason
  * @param longestGap longest time without an acknowledged write
@@ -21,7 +21,7 @@ public record Report(
         Map<String, Integer> faults,
         Map<String, Integer> skipped,
         Duration longestGap) {
-    /** All of it in one line. */
+    /** Returns the summary as one line. */
     @Override
     public String toString() {
         long ok = outcomes.getOrDefault(Verdict.OK, 0L);

@@ -17,15 +17,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Callers, faults and checks on one cluster. Begins with the first call and ends with {@link #finish()}, which stops
- * the callers, waits for a healthy cluster and checks everything.
+ * A black-box test run: applies load and faults to one cluster and checks the results. {@link #finish()} stops the
+ * callers, waits for a healthy cluster and runs the checks.
  *
- * <p>Fails if an answer was not one that the contract knows, if no fault happened and none was skipped, if no write was
- * acknowledged or no call of some workload has succeeded, if a node has printed the trace of a programming error, if
- * one says that it is ready and knows no quorum, if a workload finds a contradiction, if the digests of the nodes
- * differ, or if a node does not give back threads and descriptors. Every failure shows the end of what each node has
- * printed, and names the files with the {@linkplain Workload#history() histories}; those are kept also when all is
- * well.
+ * <p>A run fails if:
+ *
+ * <ul>
+ *   <li>a response is outside the HTTP contract
+ *   <li>no fault was injected or skipped
+ *   <li>no write was acknowledged, or a workload had no successful call
+ *   <li>a node printed the stack trace of a programming error
+ *   <li>a node reports that it is ready without a quorum
+ *   <li>a workload finds an inconsistency
+ *   <li>the state digests of the nodes differ
+ *   <li>a node leaks threads or file descriptors
+ * </ul>
+ *
+ * <p>Every failure includes the last output of each node and names the files with the {@linkplain Workload#history()
+ * histories}. These files are also kept when the run passes.
  */
 public final class Run implements AutoCloseable {
     private static final int WRITES_BETWEEN_FAULTS = 50;
@@ -53,16 +62,16 @@ public final class Run implements AutoCloseable {
     private boolean kept;
 
     /**
-     * How hard the callers work.
+     * The intensity of the load.
      *
-     * @param callers how many; the last two go to whichever node answers, the others each to one node. With
-     *     two more than workloads times nodes, each workload has a caller at each node
+     * @param callers number of callers; the last two use any node that responds, and each of the others uses one node.
+     *     With workloads times nodes plus two callers, each workload has a caller on each node
      * @param pause of each caller between two steps
-     * @param patience for an answer
-     * @param seed of the choices of the faults
+     * @param patience the response timeout
+     * @param seed seed of the random choices of the faults
      */
     public record Load(int callers, Duration pause, Duration patience, long seed) {
-        /** Eight callers, 10 ms, 2 s. */
+        /** Eight callers, a pause of 10 ms and a timeout of 2 s. */
         public static final Load USUAL = new Load(8, Duration.ofMillis(10), Duration.ofSeconds(2), 1);
     }
 
@@ -76,11 +85,11 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes are ready, prepares the workloads and lets the callers go.
+     * Waits until all nodes are ready, prepares the workloads and starts the callers.
      *
      * @param name for the report
-     * @param cluster which was started
-     * @param load how hard the callers work
+     * @param cluster a started cluster
+     * @param load the intensity of the load
      * @param workloads at least one; the callers are spread over them
      * @return the run
      */
@@ -152,19 +161,19 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * What the callers have been told so far.
+     * Returns the response counters.
      *
-     * @return counters that go on
+     * @return live counters
      */
     public Progress progress() {
         return progress;
     }
 
     /**
-     * Strikes once.
+     * Injects one fault.
      *
-     * @param nemesis does it
-     * @return what happened
+     * @param nemesis the fault
+     * @return the result
      */
     public Strike strike(Nemesis nemesis) {
         try {
@@ -199,10 +208,11 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * Strikes in turns, with some acknowledged writes in between, until the time is over; each at least once.
+     * Injects the faults in turn until the time has elapsed, each at least once. Waits for some acknowledged writes
+     * between faults.
      *
-     * @param time since the run began
-     * @param nemeses who strike
+     * @param time measured from the start of the run
+     * @param nemeses the faults
      */
     public void strikeFor(Duration time, List<? extends Nemesis> nemeses) {
         int struck = 0;
@@ -222,8 +232,8 @@ public final class Run implements AutoCloseable {
     /**
      * Stops the callers, waits for a healthy cluster and checks everything.
      *
-     * @return what the run has shown
-     * @throws AssertionError if anything is not as it should be
+     * @return the summary of the run
+     * @throws AssertionError if a check fails
      */
     public Report finish() {
         Duration time = Duration.ofNanos(System.nanoTime() - begun);
@@ -242,33 +252,33 @@ public final class Run implements AutoCloseable {
             throw failure("", e);
         }
         if (!leaks.told()) {
-            skip("search for leaks", "this system does not tell what a process holds");
+            skip("leak check", "this system does not report the resources of a process");
         }
         if (readPath().isEmpty()) {
-            skip("truth of readiness", "no workload names a linearizable read");
+            skip("readiness check", "no workload names a linearizable read");
         }
         return new Report(name, time, progress.outcomes(), faults, skipped, progress.longestGap());
     }
 
     private void checkAnswers() {
-        Scene.demand(progress.unexpected().isEmpty(), "answers that nobody promised: " + progress.unexpected());
+        Scene.demand(progress.unexpected().isEmpty(), "responses outside the contract: " + progress.unexpected());
         Scene.demand(progress.writes() > 0, "no write was acknowledged");
         workloads.forEach(workload -> Scene.demand(
                 served.getOrDefault(workload.name(), 0L) > 0,
-                "no call of the workload '" + workload.name() + "' has succeeded, so it shows nothing"));
+                "no call of the workload '" + workload.name() + "' succeeded, so it verified nothing"));
         Scene.demand(
                 !faults.isEmpty() || !skipped.isEmpty(),
-                "no fault has happened, and none was skipped: the run shows nothing");
+                "no fault was injected and none was skipped, so the run verified nothing");
     }
 
     private void checkOutputs() {
         for (NodeProcess node : cluster.nodes()) {
             List<String> errors = node.printedLines(ERRORS);
-            Scene.demand(errors.isEmpty(), "node " + node.id() + " has printed " + errors + ", see " + node.output());
+            Scene.demand(errors.isEmpty(), "node " + node.id() + " printed " + errors + ", see " + node.output());
         }
     }
 
-    /** Stops the callers and keeps what they were told, without any check. */
+    /** Stops the callers and saves their histories without running any check. */
     @Override
     public void close() {
         stop();
@@ -284,10 +294,10 @@ public final class Run implements AutoCloseable {
         for (Thread thread : threads) {
             try {
                 boolean ended = thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
-                Scene.demand(ended, "a caller hangs: " + thread.getName());
+                Scene.demand(ended, "a caller did not stop: " + thread.getName());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while callers end", e);
+                throw new IllegalStateException("interrupted while waiting for the callers to stop", e);
             }
         }
     }

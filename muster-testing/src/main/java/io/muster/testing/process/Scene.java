@@ -3,19 +3,19 @@ package io.muster.testing.process;
 import java.util.random.RandomGenerator;
 
 /**
- * Where a nemesis strikes.
+ * The context in which a {@link Nemesis} injects a fault.
  *
- * @param cluster the nodes and what lies between them
- * @param progress of the callers, who go on all the time
- * @param random for choices
+ * @param cluster the nodes and their links
+ * @param progress the counters of the callers, which keep running during the fault
+ * @param random the source of random choices
  */
 public record Scene(ProcessCluster cluster, Progress progress, RandomGenerator random) {
     /**
-     * States what must be true for the fault to count as real, or for the cluster to have kept its promise.
+     * Asserts that a fault took effect or that the cluster kept a guarantee.
      *
-     * @param holds whether it is
-     * @param what what is not true otherwise
-     * @throws AssertionError if it is not
+     * @param holds the condition
+     * @param what the failure message
+     * @throws AssertionError if the condition is false
      */
     public static void demand(boolean holds, String what) {
         if (!holds) {

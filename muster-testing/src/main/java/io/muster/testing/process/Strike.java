@@ -1,16 +1,16 @@
 package io.muster.testing.process;
 
-/** What became of an attempt to do harm. */
+/** The result of an attempt to inject a fault. */
 public sealed interface Strike {
     /**
-     * The fault was there.
+     * The fault occurred.
      *
-     * @param what what happened and how it is known
+     * @param what a description of the fault and its evidence
      */
     record Happened(String what) implements Strike {}
 
     /**
-     * This machine does not have what it takes; it is reported and counted.
+     * The fault cannot be injected on this machine. The skip is reported and counted.
      *
      * @param why what is missing
      */

@@ -1,15 +1,15 @@
 package io.muster.testing.process;
 
-/** What a caller may conclude from an answer. */
+/** The meaning of a response for its caller. */
 public enum Verdict {
-    /** Done, once. */
+    /** The request took effect once. */
     OK,
-    /** The service has answered no by its own rules; how that counts is for the workload to say. */
+    /** The service rejected the request by its own rules. The workload decides what that means. */
     DECLINED,
-    /** Nothing happened and nothing will. */
+    /** The request had no effect and never will. */
     DEFINITE,
-    /** It may have happened, may happen yet, or never. */
+    /** The request may have taken effect, may do so later, or may never do so. */
     UNKNOWN,
-    /** The contract does not know this answer; a run with one fails. */
+    /** The response is outside the HTTP contract, which fails the run. */
     UNEXPECTED
 }

@@ -4,43 +4,44 @@ import io.muster.testing.linear.History;
 import java.util.Optional;
 
 /**
- * What callers do during a run, and what must be true of it at the end. One object serves all callers of a run, which
- * run at the same time.
+ * The operations that callers perform during a run, and the check of their results. All callers of a run share one
+ * instance and call it concurrently.
  */
 public interface Workload {
     /**
-     * What the report calls it.
+     * Returns the name of the workload for reports.
      *
      * @return a short name
      */
     String name();
 
     /**
-     * Makes what the calls need; all nodes are ready and nothing is broken yet.
+     * Creates the initial data. All nodes are ready and no fault has been injected yet.
      *
      * @param cluster to be prepared
      */
     default void prepare(ProcessCluster cluster) {}
 
     /**
-     * One operation, or a few that belong together. Every request goes through the caller, which counts the answers.
+     * Performs one operation, or a few related ones. Every request must go through the caller, which counts the
+     * responses.
      *
-     * @param caller who calls
+     * @param caller the caller
      */
     void step(Caller caller);
 
     /**
-     * Compares what the callers were told with what is there. All nodes are healthy again and nobody calls any more.
+     * Compares the recorded responses with the final state. All nodes are healthy and the callers have stopped.
      *
-     * @param cluster to be asked
-     * @throws AssertionError if something acknowledged is lost, something is there twice, or else is wrong
+     * @param cluster the cluster to query
+     * @throws AssertionError if an acknowledged write is lost or duplicated, or the state is otherwise wrong
      */
     void check(ProcessCluster cluster);
 
     /**
-     * A linearizable read, of anything. The run asks nodes for it that say that they are ready: who refuses it again
-     * and again for want of a quorum was not. Not for services that are ready without a leader ({@code
-     * muster.health.readiness=member}), or whose reads wait for much less than an election timeout.
+     * Returns the path of any linearizable read, which the run uses to verify readiness. A ready node must not
+     * repeatedly refuse it for lack of a quorum. Do not provide one for services that are ready without a leader
+     * ({@code muster.health.readiness=member}), or whose read timeout is much shorter than an election timeout.
      *
      * @return path and query of a GET, already encoded; empty, the default, if there is none
      */
@@ -49,8 +50,8 @@ public interface Workload {
     }
 
     /**
-     * What the callers were told, if the workload writes it down. The run keeps it in a file beside the output of the
-     * nodes, however it ends.
+     * Returns the history, if the workload records one. The run saves it next to the nodes' output, whether it passes
+     * or fails.
      *
      * @return all calls so far
      */

@@ -1,12 +1,13 @@
 /**
- * The black-box kit: a cluster of real processes of any service that holds Muster, load that knows what it asked for,
- * faults that prove that they happened, and checks of what the callers were told. Nothing here knows the code of the
- * service; all that is used is its command line, its HTTP port with {@code /health/ready} and {@code /muster/status},
- * and the contract of status codes ({@link io.muster.testing.process.Answer#verdict()}).
+ * Black-box tests for any service that embeds Muster: a cluster of real processes, recorded load, verified faults, and
+ * checks of the responses. The kit uses only the service's command line, its HTTP port with {@code /health/ready} and
+ * {@code /muster/status}, and the status code contract ({@link io.muster.testing.process.Answer#verdict()}).
  *
- * <p>{@link io.muster.testing.process.ProcessCluster} starts the nodes, {@link io.muster.testing.process.Run} lets
- * {@linkplain io.muster.testing.process.Workload workloads} and a {@linkplain io.muster.testing.process.Nemesis
- * nemesis} loose on them. Needs a POSIX system ({@code sh}, {@code kill}) and no root.
+ * <p>This package is public API.
+ *
+ * <p>{@link io.muster.testing.process.ProcessCluster} starts the nodes. {@link io.muster.testing.process.Run} applies
+ * {@linkplain io.muster.testing.process.Workload workloads} and {@linkplain io.muster.testing.process.Nemesis faults}
+ * to them. The kit requires a POSIX system ({@code sh}, {@code kill}) but no root privileges.
  */
 @NullMarked
 package io.muster.testing.process;

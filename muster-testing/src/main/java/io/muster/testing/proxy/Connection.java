@@ -5,7 +5,7 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Two sockets and the pumps between them. */
+/** One proxied connection: two sockets and a {@link Pump} for each direction. */
 final class Connection {
     private final Socket dialler;
     private final Socket target;

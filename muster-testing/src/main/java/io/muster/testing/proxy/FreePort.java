@@ -14,10 +14,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of the loopback address that stays free for one owner until it is given back: a process that is restarted
- * must find it free again. Ports are taken below the range that the system gives to outgoing connections, and a lock
- * on one byte of a common file per port keeps other test JVMs of the same user away. Only a stranger who picks the
- * very number by hand can still come between.
+ * A loopback port reserved for one owner until it is closed, so that a restarted process finds it free again. Ports are
+ * chosen below the system's ephemeral range. A lock on one byte per port in a shared file excludes other test JVMs of
+ * the same user. An unrelated process that binds the same number explicitly can still take the port.
  */
 public final class FreePort implements AutoCloseable {
     private static final int FIRST = 20_000;
@@ -37,7 +36,7 @@ public final class FreePort implements AutoCloseable {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot open the file that keeps ports apart", e);
+                throw new UncheckedIOException("cannot open the lock file for port reservations", e);
             }
         }
     }
@@ -51,9 +50,9 @@ public final class FreePort implements AutoCloseable {
     }
 
     /**
-     * Takes a port on which nobody listens.
+     * Reserves a port that is not in use.
      *
-     * @return the port, for the caller alone until it is closed
+     * @return the port, reserved until it is closed
      */
     public static FreePort lease() {
         int end = lastBelowOutgoing();
@@ -97,7 +96,7 @@ public final class FreePort implements AutoCloseable {
     }
 
     /**
-     * The port.
+     * Returns the port number.
      *
      * @return its number
      */
@@ -105,13 +104,13 @@ public final class FreePort implements AutoCloseable {
         return number;
     }
 
-    /** Gives the port back. */
+    /** Releases the port. */
     @Override
     public void close() {
         try {
             lock.release();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot give back port " + number, e);
+            throw new UncheckedIOException("cannot release port " + number, e);
         }
     }
 }

@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction between two ends, over all their connections, whoever dialled. Everything can be changed at any time,
- * and counters tell what really happened. Safe for any number of threads.
+ * Controls the traffic in one direction between two endpoints, on all their connections, regardless of which side
+ * connected. Settings can be changed at any time, and counters report their effect. Thread-safe.
  */
 public final class Link {
     private final String name;
@@ -36,9 +36,9 @@ public final class Link {
     }
 
     /**
-     * Who speaks to whom.
+     * Returns the sender and receiver.
      *
-     * @return as {@code n1->n2}
+     * @return a name such as {@code n1->n2}
      */
     public String name() {
         return name;
@@ -50,8 +50,8 @@ public final class Link {
     }
 
     /**
-     * Bytes pass at once, new connections are taken. What was held goes on its way; connections that have lost bytes
-     * are reset, since no TCP connection goes on with a hole in it.
+     * Removes all faults: bytes pass without delay and new connections are accepted. Held bytes are delivered.
+     * Connections that lost bytes are reset, because a TCP stream cannot continue with a gap.
      */
     public void pass() {
         List<Pump> torn = new ArrayList<>();
@@ -66,44 +66,44 @@ public final class Link {
         }
     }
 
-    /** Blackhole with a memory: connections stay open, bytes wait, new connections hang. */
+    /** Holds all bytes for later delivery. Connections stay open, and new connections hang. */
     public void hold() {
         change(old -> old.with(Flow.HOLD));
     }
 
-    /** Blackhole: connections stay open, bytes are lost, new connections hang. */
+    /** Discards all bytes. Connections stay open, and new connections hang. */
     public void vanish() {
         change(old -> old.with(Flow.VANISH));
     }
 
     /**
-     * Every byte is under way for some time; order is kept.
+     * Delays every byte, preserving order.
      *
-     * @param delay at least so long
-     * @param jitter and up to so much longer
+     * @param delay the minimum delay
+     * @param jitter the maximum additional random delay
      */
     public void delay(Duration delay, Duration jitter) {
         change(old -> old.delayed(delay, jitter));
     }
 
     /**
-     * Each connection gets through so much and no more.
+     * Limits the throughput of each connection.
      *
-     * @param bytesPerSecond at least 1; 0 lifts the bound
+     * @param bytesPerSecond the limit; 0 removes it
      */
     public void throttle(long bytesPerSecond) {
         change(old -> old.throttled(bytesPerSecond));
     }
 
     /**
-     * Counts bytes, passes the last of them alone and resets the connection that carried it: its receiver is left with
-     * part of a frame. Happens once.
+     * Passes a number of bytes, sends the last one separately and then resets its connection, so that the receiver is
+     * left with a partial frame. This happens once.
      *
-     * @param bytes of this direction that still pass
+     * @param bytes number of bytes that still pass in this direction
      */
     public void cutAfter(long bytes) {
         if (bytes < 0) {
-            throw new IllegalArgumentException("cut after " + bytes + " bytes");
+            throw new IllegalArgumentException("invalid byte count: cannot cut after " + bytes + " bytes");
         }
         change(old -> {
             cutIn = bytes;
@@ -112,9 +112,9 @@ public final class Link {
     }
 
     /**
-     * Resets (RST) all connections that are open now, at both ends.
+     * Resets (RST) both ends of all open connections.
      *
-     * @return how many there were
+     * @return the number of connections
      */
     public int reset() {
         List<Pump> open = open();
@@ -129,10 +129,10 @@ public final class Link {
     }
 
     /**
-     * Ends this direction of all connections that are open now: the receiver reads an end of stream, the other
-     * direction goes on, and what the sender still says is lost.
+     * Closes this direction of all open connections. The receiver reads end of stream, further bytes from the sender
+     * are discarded, and the other direction continues.
      *
-     * @return how many there were
+     * @return the number of connections
      */
     public int halfClose() {
         List<Pump> open = open();
@@ -144,13 +144,13 @@ public final class Link {
     }
 
     /**
-     * Nobody listens: new connections of this direction are refused by the system; those that are open go on. Ends
-     * with {@link #pass()}.
+     * Stops listening until {@link #pass()}, so that the system refuses new connections in this direction. Open
+     * connections continue.
      */
     public void refuse() {
         TcpProxy proxy = entrance;
         if (proxy == null) {
-            throw new IllegalStateException("nobody dials in the direction " + name);
+            throw new IllegalStateException("no connections are opened in the direction " + name);
         }
         proxy.refuse();
     }
@@ -238,21 +238,21 @@ public final class Link {
     }
 
     /**
-     * What has happened so far.
+     * The counters of a link.
      *
-     * @param connections open now
-     * @param passed bytes that went on
-     * @param waiting bytes that have come and not gone on yet
-     * @param held bytes that came while the link held them
-     * @param vanished bytes that were thrown away
+     * @param connections connections that are open now
+     * @param passed bytes forwarded
+     * @param waiting bytes received and not yet forwarded
+     * @param held bytes received while the link was holding
+     * @param vanished bytes discarded
      * @param resets connections that were reset by {@link #reset()}
      * @param cuts connections that were cut by {@link #cutAfter(long)}
      */
     public record Counts(int connections, long passed, long waiting, long held, long vanished, long resets, long cuts) {
         /**
-         * Bytes that a blackhole kept from arriving in time.
+         * Returns the number of bytes that were held or discarded.
          *
-         * @return held and vanished ones
+         * @return the sum of {@code held} and {@code vanished}
          */
         public long caught() {
             return held + vanished;
@@ -260,9 +260,9 @@ public final class Link {
     }
 
     /**
-     * What has happened so far.
+     * Returns the counters.
      *
-     * @return all counters at one moment
+     * @return a consistent snapshot of all counters
      */
     public Counts counts() {
         lock.lock();

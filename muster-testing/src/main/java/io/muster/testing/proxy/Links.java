@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
 
-/** A proxy between every two nodes in each direction of dialling, and one {@link Link} per direction of bytes. */
+/** A full mesh of proxies: one for each ordered pair of nodes, with one {@link Link} for each direction of traffic. */
 public final class Links implements AutoCloseable {
     private record Pair(String from, String to) {}
 
@@ -18,7 +18,7 @@ public final class Links implements AutoCloseable {
     /**
      * Opens all proxies.
      *
-     * @param ports where each node listens itself
+     * @param ports the port on which each node listens
      */
     public Links(SequencedMap<String, Integer> ports) {
         for (String from : ports.keySet()) {
@@ -37,11 +37,11 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * Where one node dials another one.
+     * Returns the proxy port through which one node connects to another.
      *
-     * @param from who dials
-     * @param to who is meant
-     * @return port of the loopback address
+     * @param from the connecting node
+     * @param to the target node
+     * @return a loopback port
      */
     public int port(String from, String to) {
         TcpProxy proxy = proxies.get(new Pair(from, to));
@@ -52,10 +52,10 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * One direction.
+     * Returns the link for one direction.
      *
-     * @param from who speaks
-     * @param to who hears
+     * @param from the sender
+     * @param to the receiver
      * @return the link
      */
     public Link link(String from, String to) {
@@ -67,7 +67,7 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * All directions.
+     * Returns all links.
      *
      * @return every link once
      */
@@ -76,7 +76,7 @@ public final class Links implements AutoCloseable {
     }
 
     /**
-     * What separates two groups of nodes, in both directions.
+     * Returns the links between two sets of nodes, in both directions.
      *
      * @param some nodes
      * @param others other nodes
@@ -93,7 +93,7 @@ public final class Links implements AutoCloseable {
         return found;
     }
 
-    /** Heals everything. */
+    /** Removes the faults of all links. */
     public void pass() {
         links.values().forEach(Link::pass);
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of one connection: a reader that notes when bytes came, a bounded queue, and a writer that lets them go
- * when the link says so. All fields are guarded by the lock of the link.
+ * Copies one direction of one connection. A reader timestamps incoming bytes and puts them in a bounded queue, and a
+ * writer forwards them when the link allows. All fields are guarded by the link's lock.
  */
 final class Pump {
     private static final int CHUNK_BYTES = 16 << 10;

@@ -3,12 +3,12 @@ package io.muster.testing.proxy;
 import java.time.Duration;
 
 /**
- * How bytes travel in one direction. Pure: times in, times out.
+ * The traffic shaping of one direction. It computes delivery times and has no side effects.
  *
- * @param flow whether they travel at all
- * @param delayNanos how long each is under way
- * @param jitterNanos what may come on top, as much of it as luck says
- * @param bytesPerSecond how many get through in a second, 0 for no bound
+ * @param flow whether bytes are forwarded
+ * @param delayNanos the minimum delay
+ * @param jitterNanos the maximum additional random delay
+ * @param bytesPerSecond the throughput limit, 0 for none
  */
 record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) {
     /** What becomes of bytes. */
@@ -28,7 +28,7 @@ record Shape(Flow flow, long delayNanos, long jitterNanos, long bytesPerSecond) 
 
     Shape {
         if (delayNanos < 0 || jitterNanos < 0 || bytesPerSecond < 0) {
-            throw new IllegalArgumentException("a link needs times and a rate of at least 0: delay " + delayNanos
+            throw new IllegalArgumentException("link delay, jitter and rate must not be negative: delay " + delayNanos
                     + " ns, jitter " + jitterNanos + " ns, " + bytesPerSecond + " bytes per second");
         }
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before a port of the loopback address: who dials {@link #port()} speaks with the target, through
- * {@link #forth()} and hears it through {@link #back()}. Usable for any TCP service, not only for nodes.
+ * A fault-injecting TCP proxy for a loopback port. Clients connect to {@link #port()}; their bytes reach the target
+ * through {@link #forth()}, and responses return through {@link #back()}. It works with any TCP service.
  */
 public final class TcpProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
@@ -35,9 +35,9 @@ public final class TcpProxy implements AutoCloseable {
     private record Listening(ServerSocket server, Thread thread) {}
 
     /**
-     * Listens at once.
+     * Creates a proxy and starts listening.
      *
-     * @param target port of the loopback address; nobody needs to listen there yet
+     * @param target a loopback port, which need not be listening yet
      */
     public TcpProxy(int target) {
         this(target, new Link("forth"), new Link("back"));
@@ -52,27 +52,27 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
-     * Where to dial.
+     * Returns the port that clients connect to.
      *
-     * @return port of the loopback address
+     * @return a loopback port
      */
     public int port() {
         return port.number();
     }
 
     /**
-     * From those who dial to the target.
+     * Returns the link from the clients to the target.
      *
-     * @return the direction
+     * @return the link
      */
     public Link forth() {
         return forth;
     }
 
     /**
-     * From the target to those who have dialled.
+     * Returns the link from the target to the clients.
      *
-     * @return the direction
+     * @return the link
      */
     public Link back() {
         return back;
@@ -119,11 +119,11 @@ public final class TcpProxy implements AutoCloseable {
             try {
                 // the system lets go of the port only when nobody waits for a connection any more
                 if (!last.thread().join(PATIENCE)) {
-                    throw new IllegalStateException("proxy " + forth.name() + " does not stop listening");
+                    throw new IllegalStateException("proxy " + forth.name() + " did not stop listening");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while proxy " + forth.name() + " stops listening", e);
+                throw new IllegalStateException("interrupted while proxy " + forth.name() + " was closing its listener", e);
             }
         }
     }
@@ -173,7 +173,7 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Stops listening, resets all connections and gives the port back. */
+    /** Stops listening, resets all connections and releases the port. */
     @Override
     public void close() {
         synchronized (guard) {

@@ -1,10 +1,11 @@
 /**
- * A network that misbehaves on demand, between real processes: TCP proxies in plain Java, without root and without
- * tools. {@link io.muster.testing.proxy.TcpProxy} stands in front of one port; {@link io.muster.testing.proxy.Links}
- * puts one before every node for every other node. What happens to bytes is said per direction, by
- * {@link io.muster.testing.proxy.Link}.
+ * TCP proxies that inject network faults between real processes, without root privileges or external tools.
+ * {@link io.muster.testing.proxy.TcpProxy} proxies one port, and {@link io.muster.testing.proxy.Links} connects every
+ * pair of nodes. {@link io.muster.testing.proxy.Link} controls the faults of one direction.
  *
- * <p>All waiting is done by virtual threads, four per connection; the state of a link is guarded by its lock.
+ * <p>This package is public API.
+ *
+ * <p>Each connection uses four virtual threads. The state of a link is guarded by its lock.
  */
 @NullMarked
 package io.muster.testing.proxy;

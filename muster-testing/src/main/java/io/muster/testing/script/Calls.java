@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The proposals and reads of a script, by the names that it gives them, and what became of each. */
+/** Tracks the named proposals and reads of a script and their outcomes. */
 final class Calls {
     private static final class Call {
         private final String name;
@@ -41,7 +41,7 @@ final class Calls {
     private Call add(String name, ScriptNode at, List<Call> to) {
         Call call = new Call(name, at);
         if (byName.put(name, call) != null) {
-            throw new Mistake("'" + name + "' was used before; every proposal and read needs a name of its own");
+            throw new Mistake("'" + name + "' was used before; every proposal and read needs a unique name");
         }
         to.add(call);
         return call;
@@ -118,7 +118,7 @@ final class Calls {
     String outcome(String name) {
         Call call = byName.get(name);
         if (call == null) {
-            throw new Mistake("nobody has asked for '" + name + "'");
+            throw new Mistake("no proposal or read is named '" + name + "'");
         }
         return call.outcome;
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** What the disk of a node holds and what waits to be durable. */
+/** The disk of a scripted node: its durable content and its pending writes. */
 final class Disk {
     /** A log with term and vote, in the plainest way. */
     static final class Log {

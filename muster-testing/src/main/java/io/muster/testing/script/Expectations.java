@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What a script demands, and what it may look at. An expectation says nothing if it holds. */
+/** Implements the commands that assert or print state. An expectation that holds prints nothing. */
 final class Expectations {
     private final ScriptWorld world;
 
@@ -67,7 +67,7 @@ final class Expectations {
 
     void wire(long count, List<Message> found) {
         if (found.size() != count) {
-            throw new Mistake("expected " + count + " messages under way, but there are "
+            throw new Mistake("expected " + count + " messages in flight, but there are "
                     + found.stream().map(world::underway).toList());
         }
     }

@@ -9,7 +9,7 @@ import io.muster.raft.SnapshotMark;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts messages on the wire that no replica has sent: what must not happen, to see that it is noticed. */
+/** Injects messages that no replica sent, to test that protocol violations are detected. */
 final class Forgery {
     private static final int GROUP = 1;
 
@@ -74,7 +74,7 @@ final class Forgery {
     private static EntryId id(String text) {
         int at = text.indexOf('@');
         if (at < 0) {
-            throw new Mistake("'" + text + "' is no entry: write index@term");
+            throw new Mistake("'" + text + "' is not an entry id: expected index@term");
         }
         return new EntryId(
                 Words.toNumber("an index", text.substring(0, at)), Words.toNumber("a term", text.substring(at + 1)));

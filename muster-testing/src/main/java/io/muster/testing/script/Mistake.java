@@ -1,6 +1,6 @@
 package io.muster.testing.script;
 
-/** What is wrong with a command, before anybody knows its file and line. */
+/** An error in a script command, before its file and line are attached. */
 final class Mistake extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

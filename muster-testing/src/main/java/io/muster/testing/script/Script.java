@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scenario as text. A line that begins at the margin is a command, a line indented by two spaces is the recorded
- * answer to the command above it, and empty lines and lines with {@code #} are for the reader.
+ * A Raft scenario in text form. An unindented line is a command, and a line indented by two spaces is the recorded
+ * output of the command above it. Empty lines and {@code #} comments are ignored.
  */
 public final class Script {
     private static final String INDENT = "  ";
@@ -46,7 +46,7 @@ public final class Script {
             String line = lines.get(i);
             if (line.startsWith(INDENT) && !line.isBlank()) {
                 if (!answered) {
-                    throw failure(i, "an answer without a command above it", null);
+                    throw failure(i, "output without a preceding command", null);
                 }
                 continue;
             }
@@ -59,7 +59,7 @@ public final class Script {
         }
         List<String> unexpected = world.unexpectedHalts();
         if (!unexpected.isEmpty()) {
-            throw failure(lines.size() - 1, "halted, and no expect names it: " + unexpected, null);
+            throw failure(lines.size() - 1, "a replica halted and no expect command covers it: " + unexpected, null);
         }
         return String.join("\n", out) + "\n";
     }

@@ -2,7 +2,7 @@ package io.muster.testing.script;
 
 import org.jspecify.annotations.Nullable;
 
-/** A script is wrong, or what it expects did not happen. The message begins with file and line. */
+/** Thrown when a script is invalid or an expectation fails. The message starts with the file and line. */
 public final class ScriptFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 

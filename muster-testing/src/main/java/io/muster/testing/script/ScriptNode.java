@@ -20,7 +20,10 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A production replica with a disk that forgets what is not durable, and a state machine that remembers names. */
+/**
+ * A scripted node: a production replica, a disk that loses non-durable writes in a crash, and a state machine that
+ * records command names.
+ */
 final class ScriptNode implements NodeView {
     private final ScriptWorld world;
     private final ReplicaConfig config;
@@ -113,7 +116,7 @@ final class ScriptNode implements NodeView {
 
     void start(boolean withoutState) {
         if (replica != null) {
-            throw new Mistake(name() + " runs already");
+            throw new Mistake(name() + " is already running");
         }
         Disk.Log log = disk.durable();
         Ledger found = new Ledger();
@@ -147,7 +150,7 @@ final class ScriptNode implements NodeView {
     /** Stops at once; the first writes of those that are not durable may have reached the disk all the same. */
     void stop(int kept) {
         if (replica == null) {
-            throw new Mistake(name() + " does not run");
+            throw new Mistake(name() + " is not running");
         }
         int lost = disk.crash(kept);
         replica = null;
@@ -196,7 +199,7 @@ final class ScriptNode implements NodeView {
     /** Lets time pass until this node asks whether it could win. */
     void campaign() {
         if (status.role() == Role.LEADER) {
-            throw new Mistake(name() + " leads; a leader does not campaign");
+            throw new Mistake(name() + " is the leader and cannot campaign");
         }
         candidacy = false;
         int patience = 5 * (config.timing().electionTicks() + config.timing().jitterTicks());
@@ -204,7 +207,7 @@ final class ScriptNode implements NodeView {
             tick();
         }
         if (!candidacy) {
-            throw new Mistake(name() + " does not campaign within " + patience + " ticks");
+            throw new Mistake(name() + " did not campaign within " + patience + " ticks");
         }
     }
 
@@ -212,7 +215,7 @@ final class ScriptNode implements NodeView {
     void step(Input input) {
         Replica now = replica;
         if (now == null) {
-            throw new Mistake(name() + " does not run");
+            throw new Mistake(name() + " is not running");
         }
         before = status;
         given = input;

@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The cluster of one script, the messages under way, and the answer to the command that is being carried out. */
+/** The state of a running script: its cluster, the messages in flight, and the output of the current command. */
 final class ScriptWorld {
     private static final int STEPS_MAX = 20_000;
     private static final int ROUNDS_MAX = 3;
@@ -30,7 +30,7 @@ final class ScriptWorld {
     /** Founds the cluster: all nodes are new and running. */
     void found(List<ReplicaConfig> configs, boolean fastDisk, boolean applyAtOnce) {
         if (!nodes.isEmpty()) {
-            throw new Mistake("there is a cluster already");
+            throw new Mistake("the cluster already exists");
         }
         diskIsFast = fastDisk;
         appliesAtOnce = applyAtOnce;
@@ -156,7 +156,7 @@ final class ScriptWorld {
         among.forEach(node -> keys.add(node.key()));
         for (int steps = 0; move(among, keys); steps++) {
             if (steps > STEPS_MAX) {
-                throw new Mistake("does not come to rest within " + STEPS_MAX + " steps");
+                throw new Mistake("the cluster did not stabilize within " + STEPS_MAX + " steps");
             }
         }
     }

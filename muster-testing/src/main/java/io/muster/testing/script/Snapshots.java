@@ -9,7 +9,9 @@ import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of a node: the one on its disk, what the next one would cover, and which one it has been offered. */
+/**
+ * The snapshot state of a scripted node: the stored snapshot, what the next one would cover, and the one offered to it.
+ */
 final class Snapshots {
     private final ScriptWorld world;
     private final ScriptNode node;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
-/** How scripts write things down: {@code 3@2} is the entry at index 3 of term 2. */
+/** Formats values for script output. For example, {@code 3@2} is the entry at index 3 of term 2. */
 final class Speech {
     private static final char FILLER = '.';
 

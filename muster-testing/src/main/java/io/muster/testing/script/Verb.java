@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of scripts. */
+/** The commands of the script language. */
 enum Verb {
     CLUSTER("cluster 3 [strangers=0] [witness=0] [lease=0] [disk=fast|slow] [apply=now|later] [seed=1]"
             + " [append-bytes=..] [inflight=..] [entry-bytes=..]"),
@@ -60,7 +60,7 @@ enum Verb {
                 return verb;
             }
         }
-        throw new Mistake("unknown command '" + word + "'; there are "
+        throw new Mistake("unknown command '" + word + "'; the commands are "
                 + String.join(
                         ", ",
                         java.util.Arrays.stream(values())
@@ -287,7 +287,7 @@ enum Verb {
             boolean first = words.takeLast("first");
             List<Message> found = world.wire().matching(pattern(words, world));
             if (found.isEmpty()) {
-                throw new Mistake("no such message is under way");
+                throw new Mistake("no such message is in flight");
             }
             if (first || last) {
                 return List.of(first ? found.getFirst() : found.getLast());
@@ -327,7 +327,7 @@ enum Verb {
             int waiting = node.disk().waiting().size();
             int count = words.more() ? kept(node, words.number("how many")) : waiting;
             if (count == 0) {
-                throw new Mistake("no write of " + node.name() + " waits to be durable");
+                throw new Mistake("no write of " + node.name() + " is pending");
             }
             node.makeDurable(count, !silently);
         }

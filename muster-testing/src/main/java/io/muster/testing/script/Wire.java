@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** What is under way between nodes, in the order in which it was sent. It arrives when the script says so. */
+/** The messages in flight between scripted nodes, in send order. They arrive only when the script delivers them. */
 final class Wire {
     private record Link(long from, long to) implements Comparable<Link> {
         @Override

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One command line, taken apart: a verb, plain words in order, and {@code key=value} pairs in any order. */
+/** A parsed command line: a verb, positional words, and {@code key=value} options in any order. */
 final class Words {
     private final String line;
     private final String verb;
@@ -103,14 +103,14 @@ final class Words {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new Mistake("'" + text + "' is no number: " + meaning);
+            throw new Mistake("'" + text + "' is not a number: " + meaning);
         }
     }
 
     /** Complains about what nobody has asked for. */
     void end() {
         if (more()) {
-            throw new Mistake(verb + " does not know what to do with '" + plain.get(taken) + "'");
+            throw new Mistake(verb + " has an unexpected argument '" + plain.get(taken) + "'");
         }
         if (!options.isEmpty()) {
             throw new Mistake(

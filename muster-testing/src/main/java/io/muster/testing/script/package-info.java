@@ -1,11 +1,12 @@
 /**
- * Scenarios as text: a file of commands that lead production replicas by the hand, each with its recorded answer,
- * so that reading a test is reading the protocol. {@link io.muster.testing.script.Script} reads, runs and rewrites such
- * a file; the commands stand in {@link io.muster.testing.script.Verb} and in the chapter on testing of the book.
+ * Raft scenarios as text files: commands that drive production replicas step by step, each with its recorded output.
+ * {@link io.muster.testing.script.Script} reads, runs and rewrites such a file, and
+ * {@link io.muster.testing.script.Verb} lists the commands.
  *
- * <p>Nothing happens by itself here: a message arrives when the script delivers it, a write becomes durable when the
- * script says so, time passes when it ticks. After every command and every step inside of it the safety invariants of
- * {@code io.muster.testing.checker} are checked.
+ * <p>This package is internal: it may change in any release.
+ *
+ * <p>The script controls everything: when a message arrives, when a write becomes durable and when time advances. The
+ * safety invariants of {@code io.muster.testing.checker} are checked after every step of every command.
  */
 @NullMarked
 package io.muster.testing.script;

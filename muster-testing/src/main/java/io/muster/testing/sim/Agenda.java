@@ -6,9 +6,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to happen, the earliest first; of the same time the one with the smaller tie, and of the same tie the one
- * that came first. Most events are among the very next when they are added, so those stand in a chain, where taking
- * one is a single step. Only what would stand far back there goes into a heap.
+ * The event queue of the simulator, ordered by time, then tie-breaker, then insertion. Most new events are due very
+ * soon, so they go into a linked list with constant-time removal. Only later events go into a heap.
  */
 final class Agenda {
     private static final int NEAR = 16;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 
-/** How often what has happened: a run that did not exercise its faults proves nothing. */
+/** Named event counters, which show whether a run actually exercised its faults. */
 public final class Counts {
     // a cell per name, so that counting once more allocates nothing; put in order only when shown
     private final Map<String, long[]> counts = new HashMap<>();

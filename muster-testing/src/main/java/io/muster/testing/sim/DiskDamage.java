@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * What goes wrong with data that lies still: bits flip, sectors cannot be read, and a write of the past turns out to
- * have landed in the wrong place. Nobody is told; the page cache shows what the platter holds.
+ * Silently corrupts stored data: flipped bits, unreadable sectors and misdirected past writes. The page cache shows the
+ * corrupted content.
  *
- * <p>Any place can be named. {@link #proven} draws one that a later batch proves durable. The swarm uses only those:
- * damage to the last durable batch looks like a write that a power loss has torn, and is cut off as such (what is known
- * about it will come from the leader, with the memory of what peers have acknowledged).
+ * <p>Any position can be damaged. {@link #proven} chooses one that a later batch proves durable, and the swarm uses
+ * only those. Damage to the last durable batch looks like a torn write and is truncated; only the leader's record of
+ * acknowledgements can reveal that loss.
  */
 public final class DiskDamage {
     private static final int TRIES = 20;
@@ -38,7 +38,7 @@ public final class DiskDamage {
         SimFile file = disk.files().get(name);
         if (file == null) {
             throw new IllegalArgumentException(
-                    "no file " + name + ", only " + disk.files().keySet());
+                    "no file " + name + "; the files are " + disk.files().keySet());
         }
         return file;
     }

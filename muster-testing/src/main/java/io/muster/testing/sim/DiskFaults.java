@@ -2,7 +2,7 @@ package io.muster.testing.sim;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a disk is to refuse next, each once. */
+/** The pending one-shot failures of a simulated disk. */
 public final class DiskFaults {
     /** What becomes of the pages that a failed force should have written. */
     public enum ForceFailure {

@@ -5,9 +5,9 @@ import io.muster.wire.Call;
 import java.nio.ByteBuffer;
 
 /**
- * The places at which a node can be made to stop: before every operation on its disk, before every frame that leaves,
- * before every answer to a caller, and on both sides of every hand-over between its duties. A place counts as hit each
- * time a node comes by, and crashed when a node was stopped there.
+ * The points at which a simulated node can be crashed: before every disk operation, outgoing frame and response to a
+ * caller, and on both sides of every hand-off between its threads. Each point counts how often it was hit and how often
+ * a node crashed there.
  */
 public enum Failpoint {
     /** The identity file is made under its temporary name. */

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Whose data has been damaged in this run, and who has lost his and not got them again. Never more than a minority, so
- * that an intact copy of all that was committed is in every majority: what must hold then is that a damaged node halts
- * or refuses to start rather than lie, that the others go on without it, and that they take in again who has lost all.
+ * Tracks the nodes whose data was damaged, or lost and not yet recovered, and limits them to a minority. Every majority
+ * then has an intact copy of all committed entries. A damaged node must halt or refuse to start instead of serving
+ * wrong data, the others must continue without it, and they must readmit a node that lost everything.
  */
 public final class FaultAtlas {
     private final int most;

@@ -9,7 +9,7 @@ import io.muster.wire.FrameKind;
 import io.muster.wire.FrameLimits;
 import java.nio.ByteBuffer;
 
-/** Production frames as arrays, which the simulated network can keep for as long as it likes. */
+/** Encodes and decodes production frames as byte arrays, which the simulated network can hold indefinitely. */
 public final class Frames {
     private Frames() {}
 
@@ -59,7 +59,7 @@ public final class Frames {
     /** Makes sure that a node does not take the beginning of a frame for a whole one. */
     static void refuse(String node, byte[] bytes, boolean message) {
         if (readable(bytes, message)) {
-            throw new InvariantViolation("F52", node + " takes the beginning of a frame for a whole one");
+            throw new InvariantViolation("F52", node + " accepted a truncated frame as complete");
         }
     }
 

@@ -2,7 +2,7 @@ package io.muster.testing.sim;
 
 import org.jspecify.annotations.Nullable;
 
-/** Writes into the column of the network what was done to its links. */
+/** Records link faults in the network column of the trace. */
 final class LinkNotes {
     private final SimScheduler scheduler;
     private final Trace trace;

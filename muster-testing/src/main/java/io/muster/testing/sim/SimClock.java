@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * The two clocks of one node: a monotonic one that may run a little too fast or too slow and starts anywhere, and a
- * wall clock that may be wrong by any amount and jump.
+ * The two clocks of one node: a monotonic clock with an arbitrary origin and a small drift, and a wall clock that may
+ * be arbitrarily wrong and may jump.
  */
 public final class SimClock implements InstantSource {
     private static final long NANOS = 1_000;

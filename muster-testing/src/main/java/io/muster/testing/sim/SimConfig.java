@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The configuration of simulated nodes: as read from keys, but with sizes and times below what operators may set. */
+/** Builds the configuration of simulated nodes, with sizes and times below the minimums that operators may set. */
 final class SimConfig {
     private static final int COMMAND_BYTES = 7 << 10;
     private static final Duration WINDOW = Duration.ofHours(1);

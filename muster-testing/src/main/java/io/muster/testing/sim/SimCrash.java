@@ -2,7 +2,10 @@ package io.muster.testing.sim;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node stops in the middle of something. An {@code Error}, so that nothing on the way catches it. */
+/**
+ * Thrown to crash a simulated node in the middle of an operation. It is an {@code Error} so that production code does
+ * not catch it.
+ */
 public final class SimCrash extends Error {
     private static final long serialVersionUID = 1L;
 

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a node as a whole, for what is done to it behind the back of the node: it is emptied, or an
- * earlier state is put back. The journals of the checkers go along, since a loss that everybody knows of is no finding.
+ * Wipes a node's data directory or rolls it back to an earlier state. It updates the checkers' journals too, so that
+ * the deliberate loss is not reported as a violation.
  *
- * <p>The node must have met the others in its last life, or they cannot know that it has lost anything.
+ * <p>The node must have connected to its peers in its last incarnation, or they cannot detect the loss.
  */
 public final class SimData {
     /**

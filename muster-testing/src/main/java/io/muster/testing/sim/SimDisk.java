@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one node below the production log. It has a page cache: a process crash loses nothing of it, a power loss
- * keeps, loses or tears every operation that was not forced, each by itself. Creating, renaming and deleting wait for
- * the force of their directory in the same way. It can fail forces, writes and reads, be full, put a write into the
- * wrong place, and stop the machine at a chosen operation; what goes wrong with data that lies still is {@link
- * DiskDamage}, what happens to the directory as a whole {@link #wipe} and {@link #restore}.
+ * The simulated disk of one node, below the production log. A process crash preserves its page cache. A power loss
+ * keeps, loses or tears each operation that was not fsynced, independently. File creation, renaming and deletion
+ * likewise become durable with the fsync of their directory. The disk can fail fsyncs, writes and reads, fill up,
+ * misdirect a write, and crash the machine at a chosen operation. {@link DiskDamage} corrupts stored data;
+ * {@link #wipe} and {@link #restore} replace the whole directory.
  */
 public final class SimDisk implements LogDevice {
     /** What happens to what was not forced. */

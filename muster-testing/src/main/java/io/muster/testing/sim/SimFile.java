@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The content of one simulated file: what the page cache shows, what the platter holds, and the writes between the two
- * in their order. A sector of 512 bytes is written whole or not at all.
+ * One simulated file: its cached content, its durable content, and the ordered writes between the two. A 512-byte
+ * sector is written atomically.
  */
 final class SimFile {
     private static final int SECTOR = 512;

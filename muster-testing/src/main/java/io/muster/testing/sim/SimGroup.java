@@ -5,7 +5,7 @@ import io.muster.testing.checker.CommittedLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One Raft group over all nodes, and the invariants that it must keep. */
+/** One Raft group across all simulated nodes, with its invariant checkers. */
 public final class SimGroup {
     private final String name;
     private final CommittedLog committed = new CommittedLog();

@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Stands between the applier and the state machine of a run. */
+/** Adapts the simulated state machine of one node incarnation to the applier. */
 final class SimHandler implements CommandHandler {
     private final SimNode node;
     private final NodeView view;

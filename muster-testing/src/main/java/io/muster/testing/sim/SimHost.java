@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs on a simulated machine what somebody else starts there, as a container starts the node of its application: with
- * its own configuration and its own state machines, and at once instead of as an event.
+ * Starts an externally configured node on a simulated machine, as a container does for its application. The node has
+ * its own configuration and state machines, and starts immediately instead of as a scheduled event.
  */
 public final class SimHost {
     private SimHost() {}
@@ -29,7 +29,7 @@ public final class SimHost {
     public static RunningNode start(
             SimNode node, MusterConfig config, Map<String, CommandHandler> groups, long schema) {
         if (node.node() != null) {
-            throw new IllegalStateException(node.name() + " runs already: one process for each machine");
+            throw new IllegalStateException(node.name() + " is already running: a machine runs only one process");
         }
         node.world().found(groups.keySet());
         AtomicReference<@Nullable MusterException> refusal = new AtomicReference<>();
@@ -48,7 +48,7 @@ public final class SimHost {
         }
         RunningNode started = node.node();
         if (started == null) {
-            throw new IllegalStateException(node.name() + " crashed while it started");
+            throw new IllegalStateException(node.name() + " crashed during startup");
         }
         return started;
     }

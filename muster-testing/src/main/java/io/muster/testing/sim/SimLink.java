@@ -1,6 +1,6 @@
 package io.muster.testing.sim;
 
-/** One direction between two nodes, and what is done to it. */
+/** One direction between two simulated nodes, with its current faults. */
 final class SimLink {
     /** One direction of one connection: what comes later waits behind what is under way. */
     static final class Stream {

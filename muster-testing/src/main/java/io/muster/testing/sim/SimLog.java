@@ -13,8 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Looks over the shoulder of the production log: what recovery found is compared with what was durable, and the
- * journals of the checkers learn what has become durable.
+ * A decorator of the production log. It compares the recovered state with what was durable, and reports durable writes
+ * to the checkers' journals.
  */
 final class SimLog implements LogStore {
     private final SimNode node;
@@ -85,12 +85,12 @@ final class SimLog implements LogStore {
         written.clear();
     }
 
-    /** F6: a failed force, or a write that broke off, is the end; what comes back later is not to be believed. */
+    /** A failed fsync or a partial write is final: no later result of this disk can be trusted. */
     private void demandUnbroken() {
         String broken = node.disk().broken();
         if (broken != null) {
             throw new InvariantViolation(
-                    "F6", node.name() + " goes on although its disk has failed, and nothing is proven: " + broken);
+                    "F6", node.name() + " continued after a disk failure, although durability is no longer guaranteed: " + broken);
         }
     }
 

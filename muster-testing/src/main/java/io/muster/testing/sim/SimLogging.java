@@ -7,8 +7,8 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What simulated nodes log stands in the trace of their world, where it is in order with everything else, and nowhere
- * else: a run of the swarm has thousands of elections. What real nodes of this process log goes its usual way.
+ * Redirects the log output of simulated nodes to the trace, where it is ordered with all other events. It is not
+ * printed, because a randomized run has thousands of elections. Real nodes in the same process log as usual.
  */
 final class SimLogging {
     private static final ThreadLocal<@Nullable SimNode> SPEAKER = new ThreadLocal<>();

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Links between nodes. Each directed link loses, delays and reorders frames as its {@link Weather} says, doubles
- * messages between replicas, is clogged, narrow, slow, or cut. Above them each pair of nodes has two connections, the
- * lanes of production: when one breaks, what is under way on it is lost and both ends are told; it is made again when
- * both nodes run and neither direction is cut. A silent cut breaks nothing: the frames just vanish.
+ * The simulated network. Each directed link loses, delays and reorders frames and duplicates replica messages according
+ * to its {@link Weather}. It can also be blocked, throttled, slowed or cut. Each pair of nodes has two connections,
+ * like the lanes in production. When one breaks, its frames in flight are lost and both ends are notified. It is
+ * re-established when both nodes run and neither direction is cut. A silent cut drops frames without breaking the
+ * connection.
  */
 public final class SimNetwork {
     /** A node as the network sees it. */

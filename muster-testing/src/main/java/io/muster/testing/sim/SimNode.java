@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine on which the production node runs: it has a disk, two clocks and a place in the network, can be stopped at
- * any moment and at any {@link Failpoint}, and starts again through real recovery. All of the node is production code,
- * put on a {@link SimRun}.
+ * A simulated machine that runs a production node. It has a disk, two clocks and a network port. It can crash at any
+ * moment or at any {@link Failpoint}, and restarts through real recovery. The node itself is entirely production code,
+ * running on a {@link SimRun}.
  */
 public final class SimNode {
     private final SimWorld world;

@@ -4,17 +4,17 @@ import io.muster.raft.ElectionTiming;
 import io.muster.raft.ReplicationLimits;
 
 /**
- * What a simulated cluster is made of.
+ * The parameters of a simulated cluster.
  *
  * @param nodes number of voters
  * @param groups number of Raft groups on each node
  * @param tickMicros length of a tick
  * @param timing heartbeat and election timeout in ticks
- * @param limits bounds of what is in flight
+ * @param limits flow-control limits
  * @param segmentBytes size of a log segment
- * @param sessionMillis idle time after which the session of a node is forgotten
- * @param snapshotEntries number of entries after which a state is written out; a tenth of them stays in the log
- * @param pace how fast disk and state machine are
+ * @param sessionMillis idle time after which the session of a node expires
+ * @param snapshotEntries number of entries between snapshots; a tenth of them stays in the log
+ * @param pace speed of the disk and the state machine
  * @param witness number of the node that keeps no state, from 1; 0 if all do
  */
 public record SimOptions(

@@ -3,7 +3,7 @@ package io.muster.testing.sim;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** A node as the network sees it: what arrives goes to the transport of its present life. */
+/** The network endpoint of a node, which delivers frames to the transport of its current incarnation. */
 final class SimPort implements SimNetwork.Station {
     private final SimNode node;
 

@@ -19,7 +19,7 @@ import io.muster.testing.checker.NodeView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The replica of one group on one node as the checkers see it, over all runs of the node. */
+/** The checkers' view of one group's replica on one node, across all its incarnations. */
 final class SimReplica implements NodeView {
     private static final Status NOTHING = new Status(
             Role.FOLLOWER,
@@ -182,7 +182,7 @@ final class SimReplica implements NodeView {
             case Write.SaveHardState save -> {}
             case Effect.Send send -> {}
             case Effect.Accepted accepted -> {}
-            case Effect.Halt halt -> throw new IllegalStateException("halts are handled before: " + halt);
+            case Effect.Halt halt -> throw new IllegalStateException("a halt should have been handled earlier: " + halt);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The replicas of one node, by the numbers of the simulation and by the ids of production. */
+/** The replicas of one node, indexed by simulation group number and by production group id. */
 final class SimReplicas {
     private final SimNode node;
     private final List<SimReplica> lasting = new ArrayList<>();

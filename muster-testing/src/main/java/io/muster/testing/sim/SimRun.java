@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a node, from its start to its end, and everything outside of it that the production node touches. */
+/** One incarnation of a simulated node. It provides the environment that the production node runs in. */
 final class SimRun implements NodeEnvironment, StepObserver {
     private static final int ANSWER_TURNS = 2;
 
@@ -273,7 +273,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         String text = String.valueOf(failure.getMessage());
         node.trouble(what, text);
         if (!text.contains(" at offset ")) {
-            InvariantViolation vague = new InvariantViolation("F9", node.name() + ": no file and offset in " + failure);
+            InvariantViolation vague = new InvariantViolation("F9", node.name() + ": the failure names no file and offset: " + failure);
             vague.initCause(failure);
             node.scheduler().fail(vague);
         }

@@ -6,8 +6,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time in microseconds and what is to happen when. Events of the same microsecond run in an order drawn from
- * the seed, so that nothing comes to depend on the order in which they were asked for.
+ * The event scheduler, with virtual time in microseconds. Events of the same microsecond run in an order chosen by the
+ * seed, so that no code depends on the order in which they were scheduled.
  */
 public final class SimScheduler implements InstantSource {
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
@@ -84,7 +84,7 @@ public final class SimScheduler implements InstantSource {
     /** Fails if an end was set, and it has passed or the thread was interrupted. */
     public void demandTimeLeft() {
         if (end != Long.MAX_VALUE && (now > end || Thread.currentThread().isInterrupted())) {
-            throw new AssertionError("the time of this simulation is over");
+            throw new AssertionError("this simulation has exceeded its time limit");
         }
     }
 
@@ -116,7 +116,7 @@ public final class SimScheduler implements InstantSource {
      */
     public boolean runNext(long until) {
         if (inEvent) {
-            throw new IllegalStateException("an event must not wait: time passes only between events");
+            throw new IllegalStateException("an event must not block: time advances only between events");
         }
         demandTimeLeft();
         if (events.isEmpty() || events.firstTime() > until) {

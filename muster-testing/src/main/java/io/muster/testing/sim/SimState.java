@@ -2,7 +2,7 @@ package io.muster.testing.sim;
 
 import io.muster.spi.CommandHandler;
 
-/** The state machine of one run of one node: made empty at each start and rebuilt from the log. */
+/** The state machine of one node incarnation. It starts empty and is rebuilt from the log. */
 public interface SimState extends CommandHandler {
     /**
      * Looks at a key of the model.

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one run of a node over the {@link SimNetwork}: production frames as bytes, two lanes a peer, and
- * what the contract of {@link Transport} promises about the order of connects, breaks and frames.
+ * The {@link Transport} of one node incarnation over the {@link SimNetwork}. It carries production frames on two lanes
+ * per peer and keeps the contract on the order of connects, disconnects and frames.
  */
 final class SimTransport implements Transport {
     /** What happened and was not polled yet. */

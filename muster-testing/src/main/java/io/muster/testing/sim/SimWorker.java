@@ -8,10 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Takes the turns of a production duty as events of virtual time, where production gives it a thread. After each turn
- * the duty says how long it would wait, and that is when the next one comes, or as soon as somebody rings; at once if
- * it knows of more to do. How long it takes until a duty that was woken has its turn is what the machine is like: a hop
- * between threads, and on top what its disk or its state machine takes.
+ * Runs a production duty as events in virtual time instead of on a thread. The next iteration runs when the duty's
+ * requested wait ends, when it is woken, or immediately if it has more work. The wake-up latency models a thread
+ * hand-off plus the time taken by the disk or state machine.
  */
 final class SimWorker implements Worker {
     private static final long NEVER = Long.MAX_VALUE;
@@ -141,7 +140,7 @@ final class SimWorker implements Worker {
             ended = true;
             if (isLoop()) {
                 // the others end by a disk or a command that fails; it has neither
-                throw new IllegalStateException(run.node().name() + ": the loop has died of " + failure, failure);
+                throw new IllegalStateException(run.node().name() + ": the event loop failed with " + failure, failure);
             } else if (isLog()) {
                 run.fails("log thread", failure);
             } else if (turning == Failpoint.TURN_OF_HOUSEKEEPER) {
@@ -190,7 +189,7 @@ final class SimWorker implements Worker {
                 return;
             }
         }
-        throw new InvariantViolation("L1", duty.name() + " of " + run.node().name() + " never comes to rest");
+        throw new InvariantViolation("L1", duty.name() + " of " + run.node().name() + " never becomes idle");
     }
 
     @Override

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything of one simulation. It is made from a seed, and two worlds of one seed with the same script do the same,
- * event for event.
+ * The root object of one simulation, created from a seed. Two worlds with the same seed and scenario produce the same
+ * events.
  */
 @SuppressWarnings("EnumOrdinal") // an index into our own array, never written
 public final class SimWorld {

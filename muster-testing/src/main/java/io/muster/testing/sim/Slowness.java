@@ -3,8 +3,8 @@ package io.muster.testing.sim;
 import java.util.SplittableRandom;
 
 /**
- * How slow a node is at present, beyond its {@link SimOptions.Pace}: its disk and its state machine, up to standing
- * still.
+ * The current extra latency of a node's disk and state machine beyond its {@link SimOptions.Pace}, up to a complete
+ * stall.
  */
 public final class Slowness {
     private final SplittableRandom random;

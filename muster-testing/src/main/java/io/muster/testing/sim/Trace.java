@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened: a hash over all events, which two runs of a seed must share, and the last events of each node for the
- * report of a failure. Events are kept as they are and become text only there.
+ * The event trace: a hash over all events, which must be equal for two runs of a seed, and the last events of each node
+ * for failure reports. Events are converted to text only for a report.
  */
 public final class Trace {
     private static final int OF_EACH = 10;

@@ -3,7 +3,7 @@ package io.muster.testing.sim;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Where a machine is to stop next, and what that does to its disk. */
+/** The failpoint at which a machine will crash next, and the effect of that crash on its disk. */
 final class Trap {
     private final SplittableRandom random;
     private @Nullable Failpoint place;

@@ -1,15 +1,15 @@
 package io.muster.testing.sim;
 
 /**
- * How good the network is.
+ * The quality of the simulated network: delay, loss, duplication and ordering.
  *
- * @param delayMin shortest way of a frame, in microseconds
- * @param delaySpread uniformly drawn on top, in microseconds
+ * @param delayMin minimum delay of a frame, in microseconds
+ * @param delaySpread maximum additional delay, uniformly distributed, in microseconds
  * @param tailPermille frames out of a thousand that take ten times as long
  * @param lossPermille frames out of a thousand that vanish
  * @param doublePermille messages between replicas out of a thousand that arrive twice
- * @param ordered whether frames of one link overtake each other never, as on a connection
- * @param capacity most frames under way on one directed link; more are dropped
+ * @param ordered whether the frames of one link always arrive in order
+ * @param capacity maximum number of frames in flight on one directed link; more are dropped
  */
 public record Weather(
         long delayMin,

@@ -1,11 +1,13 @@
 /**
- * Simulated time, network, disk and nodes, all drawn from one seed.
+ * Simulated time, network, disks and nodes, all determined by one seed.
  *
- * <p>Everything runs in the thread that calls {@link io.muster.testing.sim.SimScheduler#runNext}. The nodes run the
- * production core, log, frames and replicated state; what is simulated are the seams below them: time, the wire, the
- * disk, and the threads, whose duties become events. Rules that keep a seed repeatable: no clock, no thread, no
- * identity hash, no iteration over anything without a defined order, no floating point, and one random source per
- * concern, so that a change of one does not move the others.
+ * <p>This package is internal: it may change in any release. Tests can use it through {@code SimCluster} as the
+ * scenario kit, which is unstable.
+ *
+ * <p>Everything runs on the thread that calls {@link io.muster.testing.sim.SimScheduler#runNext}. The nodes run the
+ * production core, log, frames and replicated state. Only time, the network, the disk and threads are simulated. To
+ * keep seeds reproducible, the code uses no real clock, thread, identity hash, unordered iteration or floating point.
+ * Each concern has its own random source, so a change to one does not affect the others.
  */
 @NullMarked
 package io.muster.testing.sim;

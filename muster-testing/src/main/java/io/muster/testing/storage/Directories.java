@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The directories of a test. */
+/** Directory helpers for the contract tests. */
 final class Directories {
     private Directories() {}
 

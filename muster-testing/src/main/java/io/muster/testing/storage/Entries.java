@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What the tests write: the same index and term always give the same bytes, and others give others. */
+/** Generates test entries whose payload is determined by, and differs with, their index and term. */
 final class Entries {
     private static final int CONFIG_EVERY = 31;
 

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the files of a node must do, wherever they are: extend it and open yours, as with {@link LogStoreContract}. The
- * snapshots of a node are kept by these files, so a node that passes takes, finds and sends them.
+ * Contract tests for a {@link LogDevice}. Extend this class and implement {@link #open}, as with
+ * {@link LogStoreContract}. A node keeps its snapshots on the device, so a device that passes supports taking, finding
+ * and sending them.
  */
 public abstract class LogDeviceContract {
     private static final UUID CLUSTER = new UUID(1, 2);
@@ -35,21 +36,21 @@ public abstract class LogDeviceContract {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path temp;
 
-    /** For the subclass. */
+    /** Constructor for subclasses. */
     protected LogDeviceContract() {}
 
     /**
-     * Opens the files of a directory.
+     * Opens the device under test.
      *
-     * @param directory exists; new and empty, or used by earlier files
-     * @return the files
+     * @param directory an existing directory, either empty or used by an earlier device
+     * @return the device
      */
     protected abstract LogDevice open(Path directory);
 
     /**
-     * Whether what was forced is found again by {@link #open}.
+     * Returns whether fsynced data is found again by {@link #open}.
      *
-     * @return false for files that are gone with the process
+     * @return false for a device whose files are lost when the process ends
      */
     protected boolean outlivesTheProcess() {
         return true;
@@ -81,7 +82,7 @@ public abstract class LogDeviceContract {
             assertEquals(ByteBuffer.allocate(10_000), read(file, 0, 20_000));
             ByteBuffer source = bytes(1, 2);
             file.write(1_000, source, bytes(3));
-            assertFalse(source.hasRemaining(), "what was written is consumed");
+            assertFalse(source.hasRemaining(), "a write must consume its buffer");
             file.force();
             assertEquals(10_000, file.size());
             assertEquals(bytes(0, 1, 2, 3, 0), read(file, 999, 5));
@@ -157,7 +158,7 @@ public abstract class LogDeviceContract {
 
     @Test
     void aSnapshotIsThereAfterACrashAndAnUnfinishedOneIsNot() throws IOException {
-        assumeTrue(outlivesTheProcess(), "the files are gone with the process");
+        assumeTrue(outlivesTheProcess(), "the device is not persistent");
         byte[] content = Entries.payload(1, 10 * CHUNK + 7).toArray();
         SnapshotMark first = new SnapshotMark(new EntryId(5, 1), Payload.EMPTY);
         SnapshotStore store = SnapshotStore.open(files(), CLUSTER, CHUNK);

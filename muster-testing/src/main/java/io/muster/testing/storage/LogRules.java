@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a log must refuse to write: the last guard between a fault of the node and a vote that is given twice. A part of
- * {@link LogStoreContract}.
+ * The part of {@link LogStoreContract} that tests which writes a log must reject. These checks are the last defence
+ * against a bug that would let a node vote twice.
  */
 abstract class LogRules {
     /** Opens the log of one of the directories of a test. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every log must do. Extend it and open your log; the tests come with it:
+ * Contract tests for a {@link LogStore}. Extend this class and implement {@link #open} to inherit the tests:
  *
  * <pre>{@code
  * final class OurLogTest extends LogStoreContract {
@@ -40,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
  * }
  * }</pre>
  *
- * <p>A crash is a copy of the directory while the log is open: it holds what a killed process leaves. What a power
- * failure takes besides cannot be seen from here. A log that keeps its data elsewhere cannot be tested so: it overrides
- * {@link #outlivesTheProcess()}.
+ * <p>A crash is simulated by copying the directory while the log is open, which preserves what a killed process would
+ * leave. The additional losses of a power failure are not tested. A log that keeps its data outside the directory
+ * cannot be tested this way and must override {@link #outlivesTheProcess()}.
  */
 public abstract class LogStoreContract extends LogRules {
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
@@ -51,31 +51,31 @@ public abstract class LogStoreContract extends LogRules {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path temp;
 
-    /** For the subclass. */
+    /** Constructor for subclasses. */
     protected LogStoreContract() {}
 
     /**
-     * Opens the log of a directory, which is new and empty or was used by an earlier log.
+     * Opens the log under test.
      *
-     * @param directory exists
-     * @param owner whose log it is
+     * @param directory an existing directory, either empty or used by an earlier log
+     * @param owner the owner of the log
      * @return the open log
      */
     protected abstract LogStore open(Path directory, LogOwner owner);
 
     /**
-     * Whether what was forced is found again by {@link #open}.
+     * Returns whether fsynced data is found again by {@link #open}.
      *
-     * @return false for a log that forgets; the tests of crashes and restarts are skipped then
+     * @return false for a log that is not persistent; the crash and restart tests are then skipped
      */
     protected boolean outlivesTheProcess() {
         return true;
     }
 
     /**
-     * Largest payload that the tests write.
+     * Returns the size of the largest payload that the tests write.
      *
-     * @return that of a command of the default configuration, 1 MiB with what surrounds it
+     * @return by default, the largest command of the default configuration: 1 MiB plus its envelope
      */
     protected int payloadBytesMax() {
         return (1 << 20) + (4 << 10);
@@ -92,7 +92,7 @@ public abstract class LogStoreContract extends LogRules {
 
     /** What the next process finds if this one is killed now. */
     private LogStore killed(String next) {
-        assumeTrue(outlivesTheProcess(), "the log forgets");
+        assumeTrue(outlivesTheProcess(), "the log is not persistent");
         Directories.copy(directory("a"), temp.resolve(next));
         return open(next);
     }
@@ -113,7 +113,7 @@ public abstract class LogStoreContract extends LogRules {
         try (LogStore log = open("a")) {
             List<Entry> entries = Entries.of(1, 200, 3, 50);
             log.write(List.of(new Write.Append(1, 1, entries)));
-            assertEquals(entries, log.read(1, 1, 200, Long.MAX_VALUE), "before the force");
+            assertEquals(entries, log.read(1, 1, 200, Long.MAX_VALUE), "entries must be readable before the fsync");
             log.force();
             assertEquals(entries, log.read(1, 1, 200, Long.MAX_VALUE));
             assertEquals(entries.subList(99, 120), log.read(1, 100, 120, Long.MAX_VALUE));
@@ -353,7 +353,7 @@ public abstract class LogStoreContract extends LogRules {
                 assertEquals(new HardState(1, 5, 0), next.restored(1).hardState());
                 long last = next.restored(1).terms().lastIndex();
                 long term = next.restored(2).hardState().term();
-                assertTrue(last >= 10, () -> "forced were 10 entries, there are " + last);
+                assertTrue(last >= 10, () -> "10 entries were fsynced, but the log has " + last);
                 assertTrue(
                         term == last || term == last - 1 || (last == 10 && term == 0),
                         () -> "entry " + last + " and term " + term + " were not written one after the other");
@@ -365,7 +365,7 @@ public abstract class LogStoreContract extends LogRules {
 
     @Test
     void aCleanStopKeepsWhatWasNotForced() {
-        assumeTrue(outlivesTheProcess(), "the log forgets");
+        assumeTrue(outlivesTheProcess(), "the log is not persistent");
         for (int start = 0; start < 4; start++) {
             try (LogStore log = open("a")) {
                 assertEquals(5L * start, log.restored(1).terms().lastIndex());
@@ -436,7 +436,7 @@ public abstract class LogStoreContract extends LogRules {
 
     @Test
     void refusesAnotherOwner() {
-        assumeTrue(outlivesTheProcess(), "the log forgets");
+        assumeTrue(outlivesTheProcess(), "the log is not persistent");
         open("a").close();
         LogOwner node = new LogOwner(OWNER.clusterId(), "n2", 43);
         LogOwner cluster = new LogOwner(new UUID(3, 4), OWNER.nodeId(), OWNER.nodeKey());

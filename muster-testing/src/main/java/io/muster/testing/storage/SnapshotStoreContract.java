@@ -34,8 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every store of snapshots must do: extend it and open yours, as with {@link LogStoreContract}. A crash is a copy
- * of the directory here, too, and damage is a flipped bit in one of its files.
+ * Contract tests for a {@link SnapshotStore}. Extend this class and implement {@link #open}, as with
+ * {@link LogStoreContract}. A crash is simulated by copying the directory, and corruption by flipping a bit in one of
+ * its files.
  */
 public abstract class SnapshotStoreContract {
     private static final LogOwner OWNER = new LogOwner(new UUID(1, 2), "n1", 42);
@@ -47,31 +48,32 @@ public abstract class SnapshotStoreContract {
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path temp;
 
-    /** For the subclass. */
+    /** Constructor for subclasses. */
     protected SnapshotStoreContract() {}
 
     /**
-     * Opens the snapshots of a directory, which is new and empty or was used by an earlier store.
+     * Opens the store under test.
      *
-     * @param directory exists
-     * @param owner whose snapshots they are
+     * @param directory an existing directory, either empty or used by an earlier store
+     * @param owner the owner of the snapshots
      * @return the open store
      */
     protected abstract SnapshotStore open(Path directory, LogOwner owner);
 
     /**
-     * Whether what was committed is in the directory, and is found again there by {@link #open}.
+     * Returns whether committed snapshots are kept in the directory and found again by {@link #open}.
      *
-     * @return false for a store that keeps it elsewhere or forgets; the tests of crashes and restarts are skipped then
+     * @return false for a store that keeps them elsewhere or is not persistent; the crash and restart tests are then
+     *     skipped
      */
     protected boolean outlivesTheProcess() {
         return true;
     }
 
     /**
-     * Whether the store knows how much more it can hold.
+     * Returns whether the store reports its free space.
      *
-     * @return false for one that has no limit
+     * @return false for a store without a limit
      */
     protected boolean knowsItsRoom() {
         return true;
@@ -145,7 +147,7 @@ public abstract class SnapshotStoreContract {
                 demand(store, group, 7, lengths.get(group));
             }
         }
-        assumeTrue(outlivesTheProcess(), "the store forgets");
+        assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             for (int group = 0; group < lengths.size(); group++) {
                 assertEquals(List.of(mark(7)), store.marks(group));
@@ -211,7 +213,7 @@ public abstract class SnapshotStoreContract {
 
     @Test
     void aCrashLeavesWhatWasCommittedAndNothingOfWhatWasNot() {
-        assumeTrue(outlivesTheProcess(), "the store forgets");
+        assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, LARGE);
             try (SnapshotWriter writer = store.write(1, mark(20))) {
@@ -246,7 +248,7 @@ public abstract class SnapshotStoreContract {
 
     @Test
     void aDownloadGoesOnWhereItWasBrokenOff() {
-        assumeTrue(outlivesTheProcess(), "the store forgets");
+        assumeTrue(outlivesTheProcess(), "the store is not persistent");
         byte[] all = content(20, LARGE);
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);
@@ -254,8 +256,8 @@ public abstract class SnapshotStoreContract {
                 writer.write(all, 0, 7 * MIB + 5);
                 goOn(killed("b"), all, 0);
             }
-            assertEquals(List.of(mark(10)), store.marks(1), "it is no snapshot yet");
-            assertEquals(Optional.empty(), store.resume(1, mark(30)), "that is another one");
+            assertEquals(List.of(mark(10)), store.marks(1), "a partial download must not be listed");
+            assertEquals(Optional.empty(), store.resume(1, mark(30)), "a different snapshot must not resume the download");
         }
         goOn(open("a"), all, 1);
     }
@@ -264,7 +266,7 @@ public abstract class SnapshotStoreContract {
     private static void goOn(SnapshotStore next, byte[] all, int atLeast) {
         try (next) {
             Optional<SnapshotWriter> left = next.resume(1, mark(20));
-            assertTrue(left.isPresent() || atLeast == 0, "nothing is left of the download");
+            assertTrue(left.isPresent() || atLeast == 0, "the partial download was lost");
             try (SnapshotWriter writer = left.orElseGet(() -> next.receive(1, mark(20), contentOf(all)))) {
                 assertEquals(contentOf(all), writer.expected());
                 while (writer.recover()) {
@@ -294,7 +296,7 @@ public abstract class SnapshotStoreContract {
                     assertThrows(SnapshotDamagedException.class, writer::commit);
                 }
                 assertEquals(List.of(mark(10)), store.marks(1));
-                assertEquals(Optional.empty(), store.resume(1, mark(20)), "nobody goes on with it");
+                assertEquals(Optional.empty(), store.resume(1, mark(20)), "an abandoned download must not be resumable");
             }
         }
     }
@@ -310,7 +312,7 @@ public abstract class SnapshotStoreContract {
             }
             assertEquals(Optional.empty(), store.resume(1, mark(20)));
             take(store, 1, 40, 500);
-            assertEquals(Optional.empty(), store.resume(1, mark(30)), "nobody needs it any more");
+            assertEquals(Optional.empty(), store.resume(1, mark(30)), "an obsolete download must be removed");
         }
     }
 
@@ -334,7 +336,7 @@ public abstract class SnapshotStoreContract {
             take(store, 2, 10, 500);
         }
         byte[] some = Arrays.copyOfRange(content(10, LARGE), LARGE - 1000, LARGE - 950);
-        assumeTrue(Directories.flip(directory("a"), some), "the content is not in the files as it was written");
+        assumeTrue(Directories.flip(directory("a"), some), "the files do not contain the content verbatim");
         try (SnapshotStore store = open("a")) {
             try (SnapshotReader reader = store.read(1, mark(10).last()).orElseThrow()) {
                 assertThrows(SnapshotDamagedException.class, reader::readAllBytes);
@@ -344,10 +346,10 @@ public abstract class SnapshotStoreContract {
             assertEquals(Optional.empty(), store.read(1, mark(10).last()));
             assertEquals(1, store.check(1).size());
             assertEquals(Set.of(1, 2), store.groups());
-            assertEquals(List.of(), store.check(2), "the other group is well");
+            assertEquals(List.of(), store.check(2), "the other group must be undamaged");
             take(store, 1, 10, LARGE);
             demand(store, 1, 10, LARGE);
-            assertEquals(List.of(), store.check(1), "the same was taken anew");
+            assertEquals(List.of(), store.check(1), "retaking the snapshot must repair it");
             take(store, 1, 20, 500);
             assertEquals(List.of(mark(20)), store.marks(1));
             assertFalse(store.damage(1).isPresent());
@@ -363,13 +365,13 @@ public abstract class SnapshotStoreContract {
             store.receive(1, mark(20), new SnapshotContent(500, 5)).close();
             try (SnapshotReader reader = store.read(1, mark(10).last()).orElseThrow()) {
                 store.forget(1);
-                assertArrayEquals(content(10, LARGE), reader.piece(0, LARGE), "whoever reads it does so to its end");
+                assertArrayEquals(content(10, LARGE), reader.piece(0, LARGE), "an open reader must be able to read to the end");
             }
             assertEquals(Set.of(2), store.groups());
             assertEquals(List.of(), store.marks(1));
             assertEquals(Optional.empty(), store.resume(1, mark(20)));
         }
-        assumeTrue(outlivesTheProcess(), "the store forgets");
+        assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             assertEquals(Set.of(2), store.groups());
             demand(store, 2, 10, 500);
@@ -401,7 +403,7 @@ public abstract class SnapshotStoreContract {
 
     @Test
     void refusesAnotherCluster() {
-        assumeTrue(outlivesTheProcess(), "the store forgets");
+        assumeTrue(outlivesTheProcess(), "the store is not persistent");
         try (SnapshotStore store = open("a")) {
             take(store, 1, 10, 500);
         }

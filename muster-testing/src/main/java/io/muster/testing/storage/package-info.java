@@ -1,6 +1,8 @@
 /**
- * What a log, a store of snapshots and the files of a node must do, as tests to extend, for those who bring a
- * {@link io.muster.spi.Storage} of their own. The same tests hold for the storage that Muster brings itself.
+ * Contract tests for the log, snapshot store and device of a custom {@link io.muster.spi.Storage}. Muster's built-in
+ * storage passes the same tests.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster.testing.storage;

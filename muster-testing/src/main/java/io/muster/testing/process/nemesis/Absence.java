@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node is stopped for so long that the others have removed from their logs what it lacks, and then comes back. Real
- * if it has fetched a snapshot behind the end of its own log; what was written after that snapshot comes from the log.
+ * Stops a node until the others have compacted the entries that it lacks, then restarts it. Verifies that the node
+ * fetches a snapshot beyond the end of its own log and receives the later entries from the log.
  *
  * @param node id of the node
- * @param writes how many are acknowledged while it is away; more than lie between two snapshots
+ * @param writes number of writes to acknowledge while the node is down; more than the snapshot interval
  */
 public record Absence(String node, int writes) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -31,7 +31,7 @@ public record Absence(String node, int writes) implements Nemesis {
     public Strike strike(Scene scene) {
         NodeProcess victim = scene.cluster().node(node);
         long held = Long.parseLong(victim.status().field("lastIndex"));
-        Scene.demand(victim.stop(PATIENCE), "node " + node + " does not end by SIGTERM");
+        Scene.demand(victim.stop(PATIENCE), "node " + node + " did not exit after SIGTERM");
         for (int left = writes; left > 0; left -= PART) {
             scene.progress().await(Math.min(left, PART));
         }
@@ -40,13 +40,13 @@ public record Absence(String node, int writes) implements Nemesis {
         scene.cluster().awaitReady(victim);
         long millis = (System.nanoTime() - begun) / 1_000_000;
         Matcher fetched = FETCHED.matcher(victim.firstLine(SNAPSHOT).orElse(""));
-        Scene.demand(fetched.find(), "node " + node + " has fetched no snapshot: " + writes + " writes are too few");
+        Scene.demand(fetched.find(), "node " + node + " did not fetch a snapshot: " + writes + " writes are too few");
         long covered = Long.parseLong(fetched.group(1));
         long applied = Long.parseLong(victim.status().field("appliedIndex"));
         Scene.demand(
                 held < covered && covered < applied,
-                "a snapshot at " + covered + " does not lie between " + held + " and " + applied);
-        return new Strike.Happened(node + " came back with entry " + held + ", got a snapshot at " + covered
+                "the snapshot at " + covered + " is not between " + held + " and " + applied);
+        return new Strike.Happened(node + " restarted with entry " + held + ", fetched a snapshot at " + covered
                 + " and the log up to " + applied + ", ready " + millis + " ms after its start");
     }
 }

@@ -8,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * One bit of the log of a follower that was killed is another one (fault F9). Among batches that are known to have been
- * durable the node must name file and offset, put its log aside as it is, and get its data from the others again; it
- * may cut only the end of the log, which it cannot tell from a write that was torn.
+ * Kills a follower and flips one bit in its log. If the bit is in a batch known to be durable, the node must report the
+ * file and offset, move its log aside unchanged, and resynchronize from its peers. It may truncate only the end of the
+ * log, where damage is indistinguishable from a torn write.
  *
- * @param part where: 0 is the first byte of the log, 1 the last one
+ * @param part position of the bit, from 0 for the first byte of the log to 1 for the last
  */
 public record FlippedBit(double part) implements Nemesis {
     /** Of the way: batches before this are proven durable by those that follow. */
@@ -27,7 +27,7 @@ public record FlippedBit(double part) implements Nemesis {
     public Strike strike(Scene scene) {
         Path log = scene.cluster().nodes().getFirst().data().resolve("log");
         if (!Files.isWritable(log)) {
-            return new Strike.Skipped("the nodes keep no log in " + log + " that this user may write to");
+            return new Strike.Skipped("there is no log in " + log + " that this user can write to");
         }
         NodeProcess victim = Target.FOLLOWER.pick(scene);
         Kill.kill(victim);
@@ -45,13 +45,13 @@ public record FlippedBit(double part) implements Nemesis {
             Scene.demand(
                     victim.firstLine(name).isPresent()
                             && victim.firstLine(" at offset ").isPresent(),
-                    "node " + victim.id() + " does not name the damage at " + where);
+                    "node " + victim.id() + " did not report the damage at " + where);
             Scene.demand(
-                    segment.isIn(aside.resolve("log")), "node " + victim.id() + " has changed the damaged " + name);
+                    segment.isIn(aside.resolve("log")), "node " + victim.id() + " modified the damaged " + name);
             // as an operator does; with it the node would not repair itself another time
             Wipe.delete(aside);
         } else {
-            Scene.demand(part > PROVEN, "node " + victim.id() + " went on with damage at " + where);
+            Scene.demand(part > PROVEN, "node " + victim.id() + " continued despite damage at " + where);
         }
         return new Strike.Happened(where + (repaired ? ", repaired" : ", cut"));
     }

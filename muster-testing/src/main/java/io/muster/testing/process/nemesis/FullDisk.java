@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The disk of the leader fills up (fault F7). It must hand over and say that it is not ready, the others go on, and
- * with space again it comes back by itself. Real if the system has refused to write one more byte and the log of the
- * node has stood still.
+ * Fills the leader's disk. The node must transfer leadership and report that it is not ready, the others must continue,
+ * and the node must recover on its own once space is freed. Verifies that the system refused a further byte and that
+ * the node's log stopped growing.
  *
- * @param disks one for each node, mounted on its data directory; skipped if one is missing, since this user may not
- *     mount
+ * @param disks one for each node, mounted on its data directory; the fault is skipped if one is missing because this
+ *     user cannot mount
  */
 public record FullDisk(List<SmallDisk> disks) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -53,7 +53,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         try {
             Duration unused = scene.progress().takeGap();
             // its log still has a segment or two
-            Await.until("node " + victim.id() + " has handed over", PATIENCE, () -> victim.firstLine(
+            Await.until("node " + victim.id() + " has transferred leadership", PATIENCE, () -> victim.firstLine(
                             "LeadershipTransferred[", before)
                     .isPresent());
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
@@ -61,9 +61,9 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
             gap = scene.progress().takeGap();
             String ready = victim.http().get("/health/ready").body();
             Scene.demand(
-                    ready.contains("MUSTER-0201"), "node " + victim.id() + " does not say that it is full: " + ready);
+                    ready.contains("MUSTER-0201"), "node " + victim.id() + " does not report a full disk: " + ready);
             // it has handed over with some room left, and follows until that is gone
-            Await.until("the log of node " + victim.id() + " stands still", PATIENCE, () -> {
+            Await.until("the log of node " + victim.id() + " stops growing", PATIENCE, () -> {
                 long held = last(victim);
                 scene.progress().await(Target.WRITES);
                 return last(victim) == held && held < last(next);
@@ -74,8 +74,8 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         long begun = System.nanoTime();
         scene.cluster().awaitReady(victim);
         long millis = (System.nanoTime() - begun) / 1_000_000;
-        return new Strike.Happened("no byte was left for " + victim.id() + ", which led; longest time without an"
-                + " acknowledged write " + gap.toMillis() + " ms; ready " + millis + " ms after there was space again");
+        return new Strike.Happened("filled the disk of leader " + victim.id() + "; longest time without an"
+                + " acknowledged write " + gap.toMillis() + " ms; ready " + millis + " ms after space was freed");
     }
 
     private Optional<SmallDisk> diskOf(NodeProcess node) {

@@ -24,11 +24,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A stranger on the cluster port of every node (faults F50, F51, F52): random bytes, HTTP, a handshake that breaks off,
- * one of another cluster, absurd lengths, connections that say nothing. Real, and survived, if the nodes have closed
- * every single connection themselves, and the leader leads on in the same term.
+ * Sends invalid traffic to the cluster port of every node: random bytes, HTTP, a truncated handshake, a handshake from
+ * another cluster, absurd lengths, and idle connections. Verifies that the nodes close every such connection and that
+ * the leader and term do not change.
  *
- * @param silent connections to each node that say nothing; more than a node has room for
+ * @param silent number of idle connections to each node; more than a node accepts
  */
 public record Garbage(int silent) implements Nemesis {
     private static final int PATIENCE_MILLIS = 30_000;
@@ -70,9 +70,9 @@ public record Garbage(int silent) implements Nemesis {
         String then = now.status().field("term");
         Scene.demand(
                 now == leader && then.equals(term),
-                "strangers have moved the leader: " + leader.id() + " in term " + term + ", then " + now.id()
+                "invalid traffic changed the leader or term: " + leader.id() + " in term " + term + ", then " + now.id()
                         + " in term " + then);
-        return new Strike.Happened(closed + " connections of strangers, all closed by the nodes");
+        return new Strike.Happened(closed + " invalid connections, all closed by the nodes");
     }
 
     private static List<byte[]> garbage(Scene scene) {
@@ -145,7 +145,7 @@ public record Garbage(int silent) implements Nemesis {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clusterPort()), PATIENCE_MILLIS);
         } catch (IOException e) {
             close(socket);
-            throw new UncheckedIOException("no stranger can connect with node " + node.id(), e);
+            throw new UncheckedIOException("cannot connect to the cluster port of node " + node.id(), e);
         }
         try {
             socket.getOutputStream().write(bytes);
@@ -163,7 +163,7 @@ public record Garbage(int silent) implements Nemesis {
                 // a node may say why
             }
         } catch (SocketTimeoutException e) {
-            throw new AssertionError("node " + node.id() + " keeps the connection of a stranger", e);
+            throw new AssertionError("node " + node.id() + " did not close an invalid connection", e);
         } catch (IOException reset) {
             // closed, the hard way
         }

@@ -6,9 +6,9 @@ import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 
 /**
- * SIGKILL to one node; the others go on, then it comes back (fault F1).
+ * Kills one node with SIGKILL, waits for the others to make progress, and restarts it.
  *
- * @param target whom
+ * @param target the node to kill
  */
 public record Kill(Target target) implements Nemesis {
     @Override
@@ -29,9 +29,9 @@ public record Kill(Target target) implements Nemesis {
 
     /** Kills a node that runs, and makes sure that it was this signal that ended it. */
     static void kill(NodeProcess victim) {
-        Scene.demand(victim.alive(), "node " + victim.id() + " was gone before it was killed");
+        Scene.demand(victim.alive(), "node " + victim.id() + " had exited before it was killed");
         victim.kill();
         int code = victim.exitCode().orElseThrow();
-        Scene.demand(code == NodeProcess.KILLED, "node " + victim.id() + " ended with " + code + ", not by SIGKILL");
+        Scene.demand(code == NodeProcess.KILLED, "node " + victim.id() + " exited with code " + code + ", not by SIGKILL");
     }
 }

@@ -5,7 +5,7 @@ import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 
-/** SIGKILL to all nodes before any of them comes back (fault F2). */
+/** Kills all nodes with SIGKILL, then restarts them. */
 public record KillAll() implements Nemesis {
     @Override
     public String kind() {
@@ -17,7 +17,7 @@ public record KillAll() implements Nemesis {
         scene.cluster().nodes().forEach(Kill::kill);
         Scene.demand(
                 scene.cluster().nodes().stream().noneMatch(NodeProcess::alive),
-                "a node lives on after all were killed");
+                "a node is still running after all were killed");
         scene.cluster().nodes().forEach(NodeProcess::start);
         scene.cluster().awaitReady();
         scene.progress().await(Target.WRITES);

@@ -12,25 +12,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Some links become blackholes, then all heal (faults F20, F21, F22). Bytes wait or are lost, as the dice fall. Real if
- * every pair of nodes that was cut had something to say that did not arrive.
+ * Blocks some links, then heals them. Bytes are held or discarded at random. Verifies that traffic was blocked between
+ * every separated pair of nodes.
  *
- * @param form which links
+ * @param form the shape of the partition
  */
 public record Partition(Form form) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Which links are cut. */
     public enum Form {
-        /** The leader alone, in both directions. */
+        /** Isolates the leader in both directions. */
         ISOLATE_LEADER("isolate leader"),
-        /** A follower alone, in both directions. */
+        /** Isolates a follower in both directions. */
         ISOLATE_FOLLOWER("isolate follower"),
-        /** Nobody hears the leader; it hears all. */
+        /** Blocks only the traffic from the leader. */
         MUTE_LEADER("mute leader"),
-        /** The leader hears nobody; all hear it. */
+        /** Blocks only the traffic to the leader. */
         DEAF_LEADER("deaf leader"),
-        /** Two halves that only one node reaches both of; the leader is in one half. */
+        /** Splits the cluster into two halves with one node that reaches both. The leader is in one half. */
         BRIDGE("bridge");
 
         private final String word;
@@ -56,17 +56,17 @@ public record Partition(Form form) implements Nemesis {
         List<Link.Counts> before = cut.stream().map(Link::counts).toList();
         cut.forEach(scene.random().nextBoolean() ? Link::hold : Link::vanish);
         try {
-            Await.until("the cut links " + cut + " have caught something", PATIENCE, () -> caught(cut, before));
+            Await.until("the cut links " + cut + " have blocked traffic", PATIENCE, () -> caught(cut, before));
             Target.awaitOthersGoOn(scene, alone, form == Form.ISOLATE_LEADER || form == Form.MUTE_LEADER);
             if (form == Form.ISOLATE_LEADER || form == Form.ISOLATE_FOLLOWER) {
-                Await.until(alone.id() + " says that it is not ready", PATIENCE, () -> !alone.ready());
+                Await.until(alone.id() + " reports that it is not ready", PATIENCE, () -> !alone.ready());
             }
         } finally {
             cluster.links().pass();
         }
         cluster.awaitReady();
         NodeProcess next = cluster.leader();
-        return new Strike.Happened(cut.size() + " links around " + alone.id() + " were cut, then led " + next.id());
+        return new Strike.Happened(cut.size() + " links around " + alone.id() + " were cut; the leader was then " + next.id());
     }
 
     private List<Link> links(ProcessCluster cluster, NodeProcess alone, NodeProcess bridge) {

@@ -6,10 +6,10 @@ import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 
 /**
- * SIGSTOP to one node until the others have gone on without it, then SIGCONT (fault F15): a long collection of garbage,
- * a frozen virtual machine.
+ * Suspends one node with SIGSTOP until the others have made progress without it, then sends SIGCONT. This simulates a
+ * long garbage collection or a frozen virtual machine.
  *
- * @param target whom
+ * @param target the node to pause
  */
 public record Pause(Target target) implements Nemesis {
     @Override

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Connections break, one after the other and in every way: reset, half-closed, cut within a frame (fault F24). Each
- * time the nodes must have connected again before the next one.
+ * Breaks connections one after another by reset, half-close or a cut within a frame. The nodes must reconnect before
+ * the next break.
  *
- * @param times how many
+ * @param times number of breaks
  */
 public record ResetStorm(int times) implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

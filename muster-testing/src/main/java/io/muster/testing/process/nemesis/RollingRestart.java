@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An update as operators do it: each node is stopped by SIGTERM, started again and awaited, then the next one. A node
- * that leads must hand over, so that nobody waits for an election timeout, and no caller may be left without knowing
- * what has become of his call. Real if a leader was among those that were stopped.
+ * Restarts the nodes one at a time with SIGTERM, waiting for each to become ready. A leader must transfer leadership,
+ * so that no caller waits for an election timeout or is left with an unknown outcome. Verifies that a leader was among
+ * the stopped nodes.
  */
 public record RollingRestart() implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -44,16 +44,16 @@ public record RollingRestart() implements Nemesis {
     private static String restart(Scene scene, NodeProcess node) {
         boolean leads = node.status().field("role").equals("LEADER");
         Duration before = scene.progress().takeGap();
-        Scene.demand(node.stop(PATIENCE), "node " + node.id() + " does not end by SIGTERM");
+        Scene.demand(node.stop(PATIENCE), "node " + node.id() + " did not exit after SIGTERM");
         Scene.demand(
                 !leads || node.firstLine(HANDED_OVER).isPresent(),
-                "node " + node.id() + " led and has not handed over");
+                "node " + node.id() + " was the leader and did not transfer leadership");
         scene.progress().await(Target.WRITES);
         Duration stopped = scene.progress().takeGap();
         node.start();
         scene.cluster().awaitReady(node);
         Duration started = scene.progress().takeGap();
-        return node.id() + (leads ? " (led)" : "") + " before " + before.toMillis() + " ms, at its stop "
+        return node.id() + (leads ? " (leader)" : "") + " before " + before.toMillis() + " ms, at its stop "
                 + stopped.toMillis() + " ms, at its start " + started.toMillis() + " ms";
     }
 }

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The newest segment of a node that does not run, as bytes. */
+/** Raw access to the newest log segment of a stopped node. */
 final class SegmentBytes {
     private static final int HEADER_BYTES = 4096;
 

@@ -9,12 +9,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * All links of one node become slow and narrow for a while (faults F23, F24). Real if bytes went through them in that
- * time.
+ * Temporarily delays and throttles all links of one node. Verifies that bytes passed through them meanwhile.
  *
- * @param target whose links
- * @param delay of every byte; half as much may come on top
- * @param bytesPerSecond of each connection
+ * @param target the node whose links are slowed
+ * @param delay the delay of every byte; jitter adds up to half as much again
+ * @param bytesPerSecond the throughput limit of each connection
  */
 public record SlowLinks(Target target, Duration delay, long bytesPerSecond) implements Nemesis {
     @Override
@@ -35,7 +34,7 @@ public record SlowLinks(Target target, Duration delay, long bytesPerSecond) impl
         });
         try {
             scene.progress().await(Target.WRITES);
-            Scene.demand(passed(links) > before, "nothing went through the slow links " + links);
+            Scene.demand(passed(links) > before, "no bytes passed through the slow links " + links);
         } finally {
             scene.cluster().links().pass();
         }

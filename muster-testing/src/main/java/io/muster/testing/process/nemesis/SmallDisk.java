@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file system of a few megabytes in memory, mounted on a directory. Needs Linux, and a user who may mount. */
+/** A small in-memory file system mounted on a directory. Requires Linux and permission to mount. */
 public final class SmallDisk implements AutoCloseable {
     private final Path directory;
 
@@ -16,9 +16,9 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Mounts one.
+     * Mounts a file system.
      *
-     * @param directory where; made if it is not there
+     * @param directory the mount point, created if it does not exist
      * @param megabytes its size
      * @return the disk, to be closed, or empty if this user may not mount
      */
@@ -41,7 +41,7 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Where it is.
+     * Returns the mount point.
      *
      * @return the directory
      */
@@ -49,12 +49,12 @@ public final class SmallDisk implements AutoCloseable {
         return directory;
     }
 
-    /** Unmounts it; what is on it is gone. */
+    /** Unmounts the file system and discards its content. */
     @Override
     public void close() {
         try {
             if (!run("umount", "-l", directory.toString())) {
-                throw new IOException("umount refuses");
+                throw new IOException("umount failed");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unmount " + directory, e);

@@ -6,11 +6,11 @@ import io.muster.testing.process.Scene;
 import java.util.List;
 import java.util.Locale;
 
-/** Whom a fault strikes. */
+/** Selects the node that a fault affects. */
 public enum Target {
-    /** The node that all call their leader. */
+    /** The node that all nodes report as their leader. */
     LEADER,
-    /** Any other node. */
+    /** Any node except the leader. */
     FOLLOWER,
     /** Any node. */
     ANY;

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A node loses its disk and comes back under its old id, while all others are well (fault F12). Nobody helps it: it
- * must be taken in again as a learner, get the log, and vote again when it holds that. Real if files were deleted and
- * the leader has told of both changes.
+ * Deletes a node's data directory and restarts it with the same id while all other nodes are healthy. Without operator
+ * action, the node must be readmitted as a learner, catch up and become a voter again. Verifies that files were deleted
+ * and that the leader reported both role changes.
  *
  * @param node id of the node
  */
@@ -47,13 +47,13 @@ public record Wipe(String node) implements Nemesis {
         scene.cluster().awaitReady(victim);
         long millis = (System.nanoTime() - begun) / 1_000_000;
         return new Strike.Happened(
-                node + " came back without its " + files + " files and voted again " + millis + " ms after its start");
+                node + " restarted without its " + files + " files and voted again " + millis + " ms after its start");
     }
 
     /** Told since then: it may not be the first time that this node is wiped. */
     private void awaitRole(Map<NodeProcess, Long> since, String role) {
         String told = "node=" + node + ", role=" + role + "]";
-        Await.until("somebody tells: " + told, PATIENCE, () -> since.entrySet().stream()
+        Await.until("a node logs: " + told, PATIENCE, () -> since.entrySet().stream()
                 .anyMatch(other ->
                         other.getKey().firstLine(told, other.getValue()).isPresent()));
     }

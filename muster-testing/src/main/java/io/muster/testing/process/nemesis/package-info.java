@@ -1,7 +1,9 @@
 /**
- * Faults for clusters of real processes, one class each. All of them follow the same order: do harm, show that the harm
- * is real (an exit code, a process state, bytes that were caught, an error of the system), let the callers go on, undo
- * it, wait until the cluster is whole.
+ * Faults for clusters of real processes, one per class. Each injects its fault and verifies it by evidence such as an
+ * exit code, a process state, blocked bytes or a system error. It then lets the callers continue, removes the fault and
+ * waits for the cluster to recover.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster.testing.process.nemesis;
