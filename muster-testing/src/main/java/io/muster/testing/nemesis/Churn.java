@@ -87,7 +87,7 @@ public final class Churn {
         boolean leader = own.nextInt(3) == 0;
         String successor = Nemesis.victim(world, own).name();
         List<MemberChange> changes = draw(own);
-        String what = leader ? "shall hand over to " + successor : "is asked for " + changes;
+        String what = leader ? "is asked to transfer leadership to " + successor : "is asked for " + changes;
         if (schedule.fire(world, number, "members", () -> world.note(asked, what))) {
             world.counts().add(leader ? "churn: transfers" : "churn: changes");
             ask(

@@ -15,7 +15,7 @@ final class DiskCrash implements Nemesis {
     public boolean strike(SimWorld world, SplittableRandom random) {
         SimNode victim = Nemesis.victim(world, random);
         int operations = random.nextInt(30);
-        world.note(victim, "to stop after " + operations + " operations of the disk");
+        world.note(victim, "will crash after " + operations + " operations of the disk");
         victim.disk().crashAfter(operations);
         return true;
     }

@@ -41,7 +41,7 @@ final class FailpointCrash implements Nemesis {
     }
 
     private static void set(SimWorld world, SimNode node, Failpoint place, int passes, SimDisk.Loss loss) {
-        world.note(node, "to stop at: " + place.label() + (passes == 0 ? "" : ", after " + passes + " passes"));
+        world.note(node, "will crash at: " + place.label() + (passes == 0 ? "" : ", after " + passes + " passes"));
         node.crashAt(place, passes, loss);
     }
 

@@ -19,11 +19,11 @@ final class ForceFails implements Nemesis {
     public boolean strike(SimWorld world, SplittableRandom random) {
         SimNode victim = Nemesis.victim(world, random);
         if (random.nextInt(5) == 0) {
-            world.note(victim, "its next force of a directory fails");
+            world.note(victim, "its next fsync of a directory fails");
             victim.disk().faults().failNextDirectoryForce();
         } else {
             DiskFaults.ForceFailure kind = KINDS.get(random.nextInt(KINDS.size()));
-            world.note(victim, "its next force fails, " + kind);
+            world.note(victim, "its next fsync fails, " + kind);
             victim.disk().faults().failNextForce(kind);
         }
         return true;

@@ -17,7 +17,7 @@ final class ShortWrite implements Nemesis {
         DiskFaults.WriteFailure why =
                 random.nextBoolean() ? DiskFaults.WriteFailure.NO_SPACE : DiskFaults.WriteFailure.IO_ERROR;
         SimNode victim = Nemesis.victim(world, random);
-        world.note(victim, "its next write breaks off, " + why);
+        world.note(victim, "its next write is partial, " + why);
         victim.disk().faults().cutNextWriteShort(why);
         return true;
     }

@@ -72,7 +72,7 @@ final class LinkNotes {
     }
 
     void narrow(int from, int to, long bytesPerMilli) {
-        note(way(from, to) + (bytesPerMilli == 0 ? " wide again" : " carries " + bytesPerMilli + " KB/s"));
+        note(way(from, to) + (bytesPerMilli == 0 ? " no longer throttled" : " carries " + bytesPerMilli + " KB/s"));
     }
 
     void clog(int from, int to, long until) {
@@ -85,14 +85,14 @@ final class LinkNotes {
     }
 
     void weather(Weather next) {
-        trace.network(scheduler.now(), next.equals(Weather.FAIR) ? "fair weather" : next.text());
+        trace.network(scheduler.now(), next.equals(Weather.FAIR) ? "no network faults" : next.text());
     }
 
     void heal() {
         open = null;
         if (harmed) {
             harmed = false;
-            trace.network(scheduler.now(), "all links mended");
+            trace.network(scheduler.now(), "all links healed");
         }
     }
 }

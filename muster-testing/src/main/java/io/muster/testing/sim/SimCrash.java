@@ -10,7 +10,7 @@ public final class SimCrash extends Error {
     private static final long serialVersionUID = 1L;
 
     SimCrash(String where) {
-        super("the machine stops at: " + where, null, false, false);
+        super("simulated crash at: " + where, null, false, false);
     }
 
     /**

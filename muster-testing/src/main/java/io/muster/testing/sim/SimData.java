@@ -116,7 +116,7 @@ public final class SimData {
      */
     public void restore(Backup backup) {
         node.disk().restore(backup.image);
-        node.note("its data directory goes back in time");
+        node.note("its data directory is rolled back");
         for (int i = 0; i < replicas.size(); i++) {
             replicas.get(i).journal().become(backup.journals.get(i));
         }

@@ -228,7 +228,7 @@ public final class SimNode {
      * @param until simulated time
      */
     public void stallDisk(long until) {
-        note(until == 0 ? "disk goes on" : "disk stalls until " + until / 1_000 + " ms");
+        note(until == 0 ? "disk resumes" : "disk stalls until " + until / 1_000 + " ms");
         slowness.stall(until);
         Optional.ofNullable(run).ifPresent(SimRun::wakeAll);
     }

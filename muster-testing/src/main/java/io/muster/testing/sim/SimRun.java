@@ -172,7 +172,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         node.scheduler().runNext(node.scheduler().now() + node.clock().micros(nanos));
         if (!node.lives(this)) {
             // the next life has another clock, by which this one would wait for ever
-            throw new SimCrash("a wait that its life did not outlast");
+            throw new SimCrash("a wait that outlasted this incarnation");
         }
     }
 

@@ -95,7 +95,7 @@ class CallHistoryTest {
         answer(two, 3, 12);
         CallHistory.Call one = begin(1);
         answer(one, 2, 11);
-        assertContradiction("comes before it: entry 2 against entry 3");
+        assertContradiction("is ordered before it: entry 2 versus entry 3");
     }
 
     @Test
@@ -119,7 +119,7 @@ class CallHistoryTest {
     void wrongResultWrongEntryAndNoEntryAreFound() {
         apply("n1", 0, 2, 1, 11, 1);
         answer(begin(1), 2, 99);
-        assertContradiction("another result");
+        assertContradiction("a different result");
         CallHistory other = new CallHistory(group);
         other.ended(
                 other.write("n1", "x", bytes(5), WriteOptions.of(Duration.ofSeconds(1))),
@@ -139,7 +139,7 @@ class CallHistoryTest {
         apply("n1", 0, 2, 1, 11, 1);
         CallHistory.Call call = begin(1, new CommandId(7, 2), null);
         history.ended(call, null, new NoQuorumException("no quorum", Duration.ofSeconds(1), null));
-        assertContradiction("was refused for certain");
+        assertContradiction("failed definitely");
     }
 
     @Test
@@ -159,7 +159,7 @@ class CallHistoryTest {
         assertTrue(
                 String.valueOf(found.getMessage())
                         .contains(
-                                "differ at entry 2, Ledger.add(int): the state of bean Ledger on n1 is not that on n3"),
+                                "differ at entry 2, Ledger.add(int): the state of bean Ledger on n1 differs from that on n3"),
                 found.getMessage());
         assertEquals(found, group.found());
     }
@@ -169,7 +169,7 @@ class CallHistoryTest {
         apply("n1", 0, 2, 1, 11, 1);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n1 (start 2)", 0, 2, 1, 12, 1));
         assertTrue(
-                String.valueOf(found.getMessage()).contains("its result on n1 is not that on n1 (start 2)"),
+                String.valueOf(found.getMessage()).contains("its result on n1 differs from that on n1 (start 2)"),
                 found.getMessage());
     }
 

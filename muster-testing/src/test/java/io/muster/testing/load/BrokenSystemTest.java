@@ -162,7 +162,7 @@ class BrokenSystemTest {
             blamed = String.valueOf(failure.getMessage());
         }
         assertTrue(blamed.contains("get 0 -> ok " + first.value()), blamed);
-        assertTrue(blamed.contains("the model answers the first: " + second.value()), blamed);
+        assertTrue(blamed.contains("the model's result for the first: " + second.value()), blamed);
         assertEquals(first.value(), cluster.valueAt(alone, 0), "it still is as stale");
     }
 }

@@ -132,7 +132,7 @@ class RunTest {
     void aServiceThatLeaksIsFoundAndTheFailureNamesTheHistory() {
         for (Fault fault : List.of(Fault.LEAKS_SOCKETS, Fault.LEAKS_THREADS)) {
             String said = failure(fault, List.of(new Calm(), new Calm()));
-            assertTrue(said.contains("gives back what it took"), said);
+            assertTrue(said.contains("releases its resources"), said);
             assertTrue(said.contains("history: " + history()), said);
         }
     }
@@ -172,9 +172,9 @@ class RunTest {
         Report report = run(Fault.NONE, List.of(new FullDisk(List.of()), new FlippedBit(0.1)));
         assertEquals(Map.of(), report.faults());
         assertEquals(2, report.skipped().size());
-        assertTrue(report.toString().contains("skipped: flipped bit in the log (the nodes keep no log in"));
+        assertTrue(report.toString().contains("skipped: flipped bit in the log (there is no log in"));
         assertTrue(report.toString().contains("full disk (no small file system could be mounted for [n1]) 1"));
         String said = failure(Fault.NONE, List.of());
-        assertTrue(said.contains("the run shows nothing"), said);
+        assertTrue(said.contains("the run verified nothing"), said);
     }
 }
