@@ -235,7 +235,7 @@ class DifferingReplicasTest {
                 sim.leader();
                 sim.converge();
             });
-            assertNames(found, "the state of bean Visits on n1 is not that on n1 (start 2)");
+            assertNames(found, "the state of bean Visits on n1 differs from that on n1 (start 2)");
         }
     }
 

@@ -71,7 +71,8 @@ final class ApplyFeed {
         Invariant.check(
                 first.index() == handed + 1 && last.index() <= upTo && log.termAt(last.index()) == last.term(),
                 "S5",
-                () -> "fetched entries " + first.id() + " to " + last.id() + " for apply, expected the entries after " + handed + " up to " + upTo);
+                () -> "fetched entries " + first.id() + " to " + last.id() + " for apply, expected the entries after "
+                        + handed + " up to " + upTo);
         hand(entries, effects);
         advance(upTo, effects);
     }
@@ -89,7 +90,8 @@ final class ApplyFeed {
         Invariant.check(
                 index >= applied && index <= handed,
                 "S12",
-                () -> "applied index " + index + " reported after " + applied + ", but entries were delivered up to " + handed);
+                () -> "applied index " + index + " reported after " + applied + ", but entries were delivered up to "
+                        + handed);
         applied = index;
         while (!outstanding.isEmpty() && outstanding.peekFirst().lastIndex <= index) {
             outstandingBytes -= outstanding.removeFirst().bytes;

@@ -84,7 +84,9 @@ public final class Effects {
     void add(Effect effect) {
         if (effect instanceof Write write) {
             Invariant.check(
-                    write.sequence() == issued + 1, "S10", () -> "write " + write.sequence() + " issued after write " + issued);
+                    write.sequence() == issued + 1,
+                    "S10",
+                    () -> "write " + write.sequence() + " issued after write " + issued);
             issued = write.sequence();
         }
         out.add(effect);
@@ -116,7 +118,9 @@ public final class Effects {
             return;
         }
         Invariant.check(
-                sequence <= issued, "S23", () -> "write " + sequence + " reported durable, but only " + issued + " writes were issued");
+                sequence <= issued,
+                "S23",
+                () -> "write " + sequence + " reported durable, but only " + issued + " writes were issued");
         persisted = sequence;
         Message ack = null;
         for (Iterator<Held> it = held.iterator(); it.hasNext(); ) {
@@ -129,7 +133,8 @@ public final class Effects {
                 Invariant.check(
                         reply.match() <= durableIndex,
                         "S10",
-                        () -> "acknowledgement of index " + reply.match() + ", but the log is durable only up to " + durableIndex);
+                        () -> "acknowledgement of index " + reply.match() + ", but the log is durable only up to "
+                                + durableIndex);
                 ack = reply;
             } else {
                 send(next.message);

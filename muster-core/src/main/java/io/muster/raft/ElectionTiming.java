@@ -19,12 +19,13 @@ public record ElectionTiming(
     public ElectionTiming {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
             throw new IllegalArgumentException(
-                    "invalid timing: requires 1 <= heartbeat < election timeout and jitter, patience >= " + "0, got heartbeat=" + heartbeatTicks
-                            + " election=" + electionTicks + " jitter=" + jitterTicks + " patience=" + patience);
+                    "invalid timing: requires 1 <= heartbeat < election timeout and jitter, patience >= "
+                            + "0, got heartbeat=" + heartbeatTicks + " election=" + electionTicks + " jitter="
+                            + jitterTicks + " patience=" + patience);
         }
         if (leaseTicks < 0 || bindingTicks < leaseTicks || (leaseTicks > 0 && bindingTicks == leaseTicks)) {
-            throw new IllegalArgumentException(
-                    "invalid timing: requires 0 <= lease < binding, got lease=" + leaseTicks + " binding=" + bindingTicks);
+            throw new IllegalArgumentException("invalid timing: requires 0 <= lease < binding, got lease=" + leaseTicks
+                    + " binding=" + bindingTicks);
         }
     }
 

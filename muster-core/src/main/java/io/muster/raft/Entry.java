@@ -17,7 +17,8 @@ public record Entry(long index, long term, EntryKind kind, Payload payload) {
     /** Checks that index and term are positive. */
     public Entry {
         if (index < 1 || term < 1) {
-            throw new IllegalArgumentException("invalid entry with index=" + index + " term=" + term + ": both must be at least 1");
+            throw new IllegalArgumentException(
+                    "invalid entry with index=" + index + " term=" + term + ": both must be at least 1");
         }
     }
 

@@ -161,7 +161,8 @@ final class Follower implements RoleState {
             Invariant.check(
                     entry.index() == expected && entry.term() <= state.term(),
                     "S3",
-                    () -> "entry " + entry.id() + " where index " + expected + " was expected, in an append of term " + state.term());
+                    () -> "entry " + entry.id() + " where index " + expected + " was expected, in an append of term "
+                            + state.term());
             long present = state.log.termAt(entry.index());
             if (present != entry.term()) {
                 if (present >= 0) {

@@ -297,12 +297,14 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onSnapshotOffer(Message.SnapshotOffer message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw new InvariantViolation(
+                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
     public RoleState onTimeoutNow(Message.TimeoutNow message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw new InvariantViolation(
+                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
@@ -470,12 +472,14 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onAppend(Message.Append message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw new InvariantViolation(
+                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override
     public RoleState onHeartbeat(Message.Heartbeat message) {
-        throw new InvariantViolation("S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
+        throw new InvariantViolation(
+                "S1", "two leaders in term " + message.term() + ": " + message.from() + " and this node");
     }
 
     @Override

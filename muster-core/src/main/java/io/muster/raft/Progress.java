@@ -197,7 +197,11 @@ final class Progress {
     }
 
     private void check() {
-        Invariant.check(next > match, "S16", () -> "next index " + next + " is not above match index " + match + " for peer " + peer);
-        Invariant.check(inflightBytes >= 0, "S22", () -> "negative bytes in flight: " + inflightBytes + " for peer " + peer);
+        Invariant.check(
+                next > match,
+                "S16",
+                () -> "next index " + next + " is not above match index " + match + " for peer " + peer);
+        Invariant.check(
+                inflightBytes >= 0, "S22", () -> "negative bytes in flight: " + inflightBytes + " for peer " + peer);
     }
 }

@@ -310,7 +310,9 @@ final class ReplicaState {
     void commitTo(long index) {
         if (index > commit) {
             Invariant.check(
-                    index <= log.lastIndex(), "S13", () -> "commit index " + index + " is above the last index " + log.lastIndex());
+                    index <= log.lastIndex(),
+                    "S13",
+                    () -> "commit index " + index + " is above the last index " + log.lastIndex());
             commit = index;
         }
         applyMore();

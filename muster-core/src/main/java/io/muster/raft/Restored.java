@@ -28,7 +28,8 @@ public record Restored(
         long before = terms.base().index();
         for (Entry config : configs) {
             if (config.kind() != EntryKind.CONFIG || config.index() <= before || !terms.holds(config.id())) {
-                throw new IllegalArgumentException("entry is not a configuration of this log, or is out of order: " + config);
+                throw new IllegalArgumentException(
+                        "entry is not a configuration of this log, or is out of order: " + config);
             }
             before = config.index();
         }

@@ -67,9 +67,11 @@ public final class TermRuns {
      * @param term not below the term of the last entry
      */
     public void add(long index, long term) {
-        Invariant.check(index == lastIndex + 1, "S3", () -> "entry " + index + " does not follow the last index " + lastIndex);
+        Invariant.check(
+                index == lastIndex + 1, "S3", () -> "entry " + index + " does not follow the last index " + lastIndex);
         long lastTerm = terms[count - 1];
-        Invariant.check(term >= lastTerm && term > 0, "S3", () -> "term " + term + " is invalid after term " + lastTerm);
+        Invariant.check(
+                term >= lastTerm && term > 0, "S3", () -> "term " + term + " is invalid after term " + lastTerm);
         if (term > lastTerm) {
             if (count == starts.length) {
                 starts = Arrays.copyOf(starts, count * 2);
@@ -88,7 +90,8 @@ public final class TermRuns {
      * @param index the new last index, not below the present one
      */
     public void extendTo(long index) {
-        Invariant.check(index >= lastIndex, "S3", () -> "new last index " + index + " is below the last index " + lastIndex);
+        Invariant.check(
+                index >= lastIndex, "S3", () -> "new last index " + index + " is below the last index " + lastIndex);
         lastIndex = index;
     }
 

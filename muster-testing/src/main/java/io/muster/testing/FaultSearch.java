@@ -71,16 +71,15 @@ final class FaultSearch {
         }
         String verdict;
         if (least.faults.isEmpty()) {
-            verdict =
-                    "no fault is needed, unless the test asserts the effect of a fault, or static fields " + "or its arguments kept"
-                            + " state from the first run";
+            verdict = "no fault is needed, unless the test asserts the effect of a fault, or static fields "
+                    + "or its arguments kept" + " state from the first run";
         } else if (end == Ddmin.End.MINIMAL && mayGoOn()) {
             verdict = "none of them can be left out";
         } else {
             verdict = "the time budget ran out, so it may not be minimal";
         }
-        return "minimised to " + least.faults.size() + " of " + whole.faults().size() + " faults in " + runs
-                + " runs: " + verdict + least.report;
+        return "minimised to " + least.faults.size() + " of " + whole.faults().size() + " faults in " + runs + " runs: "
+                + verdict + least.report;
     }
 
     private static List<Integer> numbers(Sim sim) {

@@ -37,7 +37,8 @@ public final class Minimiser {
 
     private static final String SPENT = "the time budget ran out, so it may not be minimal";
     private static final String NOT_REPEATED =
-            "NOT DETERMINISTIC: the same run ended differently when repeated; something in it " + "does not depend on the seed";
+            "NOT DETERMINISTIC: the same run ended differently when repeated; something in it "
+                    + "does not depend on the seed";
     private static final long[] EXTRA_MILLIS = {1, 250, 500, 1_000, 2_000, 4_000, 8_000};
 
     private final SwarmRun whole;
@@ -69,7 +70,8 @@ public final class Minimiser {
         return minimise(Replay.whole(seed), Budget.DEFAULT)
                 .<AssertionError>map(Minimised::failure)
                 .orElseGet(() -> new AssertionError(whole.getMessage()
-                        + "\nNOT DETERMINISTIC: the run did not fail when repeated; something in it does not " + "depend on the seed"));
+                        + "\nNOT DETERMINISTIC: the run did not fail when repeated; something in it does not "
+                        + "depend on the seed"));
     }
 
     private Minimised search() {

@@ -33,7 +33,8 @@ public final class Seeds {
     public static Seeds run(long from, long count, int threads) {
         boolean whole = Replay.asked(from).isWhole();
         if (!whole && count != 1) {
-            throw new IllegalArgumentException(Replay.asked(from) + ": these properties select part of one seed, but " + count + " seeds were requested");
+            throw new IllegalArgumentException(Replay.asked(from) + ": these properties select part of one seed, but "
+                    + count + " seeds were requested");
         }
         Seeds seeds = new Seeds();
         AtomicLong next = new AtomicLong(from);

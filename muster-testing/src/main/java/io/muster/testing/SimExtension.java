@@ -135,8 +135,8 @@ final class SimExtension
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         Sim sim = sim(context);
         if (sim == null) {
-            throw new IllegalStateException(
-                    "a cluster is available only in the methods of a test, not in " + parameter.getDeclaringExecutable());
+            throw new IllegalStateException("a cluster is available only in the methods of a test, not in "
+                    + parameter.getDeclaringExecutable());
         }
         Class<?> type = parameter.getParameter().getType();
         return parameter

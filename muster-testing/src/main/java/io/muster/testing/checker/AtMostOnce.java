@@ -20,7 +20,8 @@ final class AtMostOnce implements CallChecker {
     @Override
     public void executed(NodeView node, Effect effect, @Nullable Effect known) {
         if (known != null && known.index() != effect.index()) {
-            throw new InvariantViolation(id(), node.name() + " applies " + effect + ", but it already took effect as " + known);
+            throw new InvariantViolation(
+                    id(), node.name() + " applies " + effect + ", but it already took effect as " + known);
         }
     }
 

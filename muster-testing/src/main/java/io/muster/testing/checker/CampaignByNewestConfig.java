@@ -20,7 +20,8 @@ final class CampaignByNewestConfig extends Checker {
         boolean votes = node.before().membership().electorate().contains(node.key())
                 || node.before().membershipIndex() > node.before().commit();
         if (campaigns && (!votes || node.before().last() < node.before().snapshot())) {
-            throw new InvariantViolation(id(), node.name() + " campaigns although it is not eligible: " + node.before());
+            throw new InvariantViolation(
+                    id(), node.name() + " campaigns although it is not eligible: " + node.before());
         }
     }
 }

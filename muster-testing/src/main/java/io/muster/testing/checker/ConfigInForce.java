@@ -70,7 +70,9 @@ final class ConfigInForce extends Checker {
         Membership members = node.status().membership();
         if (index > node.journal().issued().last()) {
             throw new InvariantViolation(
-                    id(), node.name() + " uses configuration " + new Placed(index, members) + ", which its log does not hold");
+                    id(),
+                    node.name() + " uses configuration " + new Placed(index, members)
+                            + ", which its log does not hold");
         }
         Placed last = log.peekLast();
         boolean same = last != null && last.index == index && last.membership.equals(members);
@@ -79,7 +81,8 @@ final class ConfigInForce extends Checker {
         if (seen && !same) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " uses configuration " + new Placed(index, members) + ", but the last in its log is " + last);
+                    node.name() + " uses configuration " + new Placed(index, members) + ", but the last in its log is "
+                            + last);
         }
         if (!seen) {
             log.clear();

@@ -68,7 +68,8 @@ final class KnownBeforeRead extends Checker {
                         == node.status().term();
         if (level != Consistency.LOCAL && !leads && lives.of(node).known < 0) {
             throw new InvariantViolation(
-                    id(), node.name() + " reads at level " + level + ", but has learned no commit index since its start");
+                    id(),
+                    node.name() + " reads at level " + level + ", but has learned no commit index since its start");
         }
     }
 }

@@ -19,7 +19,8 @@ final class LeaderAppendOnly extends Checker {
                 && node.status().role() == Role.LEADER
                 && truncate.term() == node.status().term()) {
             throw new InvariantViolation(
-                    id(), node.name() + " leads term " + truncate.term() + " and truncates its log from " + truncate.from());
+                    id(),
+                    node.name() + " leads term " + truncate.term() + " and truncates its log from " + truncate.from());
         }
     }
 }

@@ -35,7 +35,9 @@ final class NoCrossTalk extends Checker {
     public void stepped(NodeView node) {
         if (foreign(node) && !node.before().equals(node.status())) {
             throw new InvariantViolation(
-                    id(), node.name() + " went from " + node.before() + " to " + node.status() + " in response to " + node.given());
+                    id(),
+                    node.name() + " went from " + node.before() + " to " + node.status() + " in response to "
+                            + node.given());
         }
     }
 }

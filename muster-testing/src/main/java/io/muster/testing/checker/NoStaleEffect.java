@@ -63,7 +63,9 @@ final class NoStaleEffect extends Checker {
                 };
         if (!present) {
             throw new InvariantViolation(
-                    id(), node.name() + " received " + input + ", which is not from its current incarnation: " + node.status());
+                    id(),
+                    node.name() + " received " + input + ", which is not from its current incarnation: "
+                            + node.status());
         }
     }
 
@@ -84,7 +86,8 @@ final class NoStaleEffect extends Checker {
     @Override
     public void writing(NodeView node, Write write) {
         if (late(node, node.status())) {
-            throw new InvariantViolation(id(), node.name() + " issues " + write + " in response to the stale " + node.given());
+            throw new InvariantViolation(
+                    id(), node.name() + " issues " + write + " in response to the stale " + node.given());
         }
     }
 

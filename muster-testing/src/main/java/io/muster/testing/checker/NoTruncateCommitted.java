@@ -28,7 +28,8 @@ final class NoTruncateCommitted extends Checker {
         if (here || anywhere) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " truncates its log from " + truncate.from() + " in term " + truncate.term() + ", but "
+                    node.name() + " truncates its log from " + truncate.from() + " in term " + truncate.term()
+                            + ", but "
                             + log.idAt(truncate.from()) + " is committed; own commit "
                             + node.status().commit()
                             + ", cluster " + committed.last());

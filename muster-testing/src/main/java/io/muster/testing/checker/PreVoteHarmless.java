@@ -41,7 +41,9 @@ final class PreVoteHarmless extends Checker {
         boolean asked = given instanceof Input.Received(Message.Vote vote) && vote.pre();
         if (asked || !(given instanceof Input.Received || alone)) {
             throw new InvariantViolation(
-                    id(), node.name() + " goes from " + before + " to " + after + " without a reply, in response to " + given);
+                    id(),
+                    node.name() + " goes from " + before + " to " + after + " without a reply, in response to "
+                            + given);
         }
     }
 

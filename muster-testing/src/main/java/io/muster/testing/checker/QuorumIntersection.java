@@ -50,7 +50,8 @@ final class QuorumIntersection extends Checker {
         if (!own) {
             throw new InvariantViolation(
                     id(),
-                    leader.name() + " changes the membership at " + entry.id() + " but has committed only up to " + commit);
+                    leader.name() + " changes the membership at " + entry.id() + " but has committed only up to "
+                            + commit);
         }
     }
 }

@@ -28,7 +28,8 @@ final class StateMachineSafety extends Checker {
             throw new InvariantViolation(
                     id(),
                     node.name() + " restores a snapshot of " + mark.last() + " after index "
-                            + positions.of(node)[0] + "; the highest entry applied on any node is " + applied.idAt(applied.last()));
+                            + positions.of(node)[0] + "; the highest entry applied on any node is "
+                            + applied.idAt(applied.last()));
         }
         positions.of(node)[0] = index;
     }

@@ -46,8 +46,8 @@ final class TransferEnds extends Checker {
         if (successor != 0 && transfer.now - transfer.since > patience) {
             throw new InvariantViolation(
                     id(),
-                    node.name() + " has been transferring leadership to " + successor + " for " + (transfer.now - transfer.since)
-                            + " ticks and accepts no writes");
+                    node.name() + " has been transferring leadership to " + successor + " for "
+                            + (transfer.now - transfer.since) + " ticks and accepts no writes");
         }
     }
 }

@@ -93,7 +93,9 @@ final class VotesOfOneRound extends Checker {
                 && before.role() != Role.CANDIDATE
                 && reply.term() <= before.term()) {
             throw new InvariantViolation(
-                    id(), node.name() + " is not a candidate but went from " + before + " to " + after + " in response to " + reply);
+                    id(),
+                    node.name() + " is not a candidate but went from " + before + " to " + after + " in response to "
+                            + reply);
         }
         if (after.term() != before.term() && node.journal().issuedState().votedFor() == node.key()) {
             campaigned(node);

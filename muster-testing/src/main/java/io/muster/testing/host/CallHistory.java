@@ -149,9 +149,7 @@ final class CallHistory {
             return null;
         }
         boolean vanished = calls.stream().filter(call -> id.equals(call.id)).allMatch(call -> call.refused);
-        return vanished && witness.executed(id)
-                ? write + " failed definitely, but was applied"
-                : null;
+        return vanished && witness.executed(id) ? write + " failed definitely, but was applied" : null;
     }
 
     /** Two writes that are not the same call need an entry each. */

@@ -123,7 +123,8 @@ final class GroupWitness {
             if (!digest.equals(digests.get(bean))) {
                 throw violation(
                         "S20",
-                        "the state of bean " + bean + " that " + life + " restored from a snapshot differs from that on "
+                        "the state of bean " + bean + " that " + life
+                                + " restored from a snapshot differs from that on "
                                 + first.life + " at entry " + index + " of group " + name
                                 + ". Restoring must recover all state that was saved");
             }
@@ -144,7 +145,8 @@ final class GroupWitness {
             }
         }
         if (!Arrays.equals(first.result, step.result)) {
-            throw violation("S20", where + "its result on " + first.life + " differs from that on " + step.life + ADVICE);
+            throw violation(
+                    "S20", where + "its result on " + first.life + " differs from that on " + step.life + ADVICE);
         }
     }
 

@@ -61,9 +61,7 @@ final class Explanation {
         StringBuilder text = new StringBuilder();
         text.append("key '").append(key).append("' is not linearizable: no order of its operations explains '");
         text.append(stopper).append("'\n");
-        text.append("  longest linearizable prefix, ")
-                .append(prefix.size())
-                .append(" operations");
+        text.append("  longest linearizable prefix, ").append(prefix.size()).append(" operations");
         if (prefix.size() > PREFIX_SHOWN) {
             text.append(", the last ").append(PREFIX_SHOWN);
         }

@@ -48,6 +48,7 @@ public final class Models {
 
     /** What a model says to a verb that it does not know. */
     static IllegalArgumentException unknown(Action action, String verbs) {
-        return new IllegalArgumentException("'" + action + "' is not an operation of this model, which supports: " + verbs);
+        return new IllegalArgumentException(
+                "'" + action + "' is not an operation of this model, which supports: " + verbs);
     }
 }

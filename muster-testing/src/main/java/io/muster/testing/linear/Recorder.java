@@ -106,8 +106,8 @@ public final class Recorder {
                     outcome = how;
                     returned = moment();
                 } else if (!outcome.equals(how)) {
-                    throw new IllegalStateException(
-                            "call '" + operation() + "' was completed a second time, as " + how + ": a call has only one outcome");
+                    throw new IllegalStateException("call '" + operation() + "' was completed a second time, as " + how
+                            + ": a call has only one outcome");
                 }
             }
         }

@@ -164,7 +164,8 @@ public final class Churn {
         world.counts().add("votes that came back only without load");
         hush.run();
         if (!promoteAll(core)) {
-            throw new InvariantViolation("L8", "all nodes are healed and there are no writes, but not all became voters: " + core);
+            throw new InvariantViolation(
+                    "L8", "all nodes are healed and there are no writes, but not all became voters: " + core);
         }
     }
 
@@ -188,7 +189,8 @@ public final class Churn {
         for (int group = 0; group < world.groups().size(); group++) {
             while (!isLed(core, group)) {
                 if (!world.scheduler().runNext(end)) {
-                    throw new InvariantViolation("L1", "all nodes are healed, but no majority follows a leader: " + core);
+                    throw new InvariantViolation(
+                            "L1", "all nodes are healed, but no majority follows a leader: " + core);
                 }
             }
         }

@@ -122,8 +122,7 @@ public final class Schedule {
     @Override
     public String toString() {
         int hidden = Math.max(0, fired.size() - SHOWN);
-        StringBuilder text =
-                new StringBuilder("faults: " + fired.size() + (hidden == 0 ? "" : ", most recent"));
+        StringBuilder text = new StringBuilder("faults: " + fired.size() + (hidden == 0 ? "" : ", most recent"));
         fired.stream().skip(hidden).forEach(fault -> text.append('\n').append(fault));
         return text.toString();
     }

@@ -119,7 +119,8 @@ public final class Tenants {
         Tenant tenant = tenants.get(own.nextInt(tenants.size()));
         int drawn = own.nextInt(8);
         String what = drawn == 0 ? "delete" : drawn < 3 ? "create" : "write to";
-        if (schedule.fire(world, number, "tenants", () -> world.note(node, "is asked to " + what + " " + tenant.name))) {
+        if (schedule.fire(
+                world, number, "tenants", () -> world.note(node, "is asked to " + what + " " + tenant.name))) {
             switch (what) {
                 case "delete" -> delete(node, tenant, PATIENCE);
                 case "create" -> create(node, tenant, PATIENCE);

@@ -123,7 +123,8 @@ public final class TcpProxy implements AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while proxy " + forth.name() + " was closing its listener", e);
+                throw new IllegalStateException(
+                        "interrupted while proxy " + forth.name() + " was closing its listener", e);
             }
         }
     }

@@ -90,7 +90,9 @@ final class SimLog implements LogStore {
         String broken = node.disk().broken();
         if (broken != null) {
             throw new InvariantViolation(
-                    "F6", node.name() + " continued after a disk failure, although durability is no longer guaranteed: " + broken);
+                    "F6",
+                    node.name() + " continued after a disk failure, although durability is no longer guaranteed: "
+                            + broken);
         }
     }
 

@@ -182,7 +182,8 @@ final class SimReplica implements NodeView {
             case Write.SaveHardState save -> {}
             case Effect.Send send -> {}
             case Effect.Accepted accepted -> {}
-            case Effect.Halt halt -> throw new IllegalStateException("a halt should have been handled earlier: " + halt);
+            case Effect.Halt halt ->
+                throw new IllegalStateException("a halt should have been handled earlier: " + halt);
         }
     }
 

@@ -273,7 +273,8 @@ final class SimRun implements NodeEnvironment, StepObserver {
         String text = String.valueOf(failure.getMessage());
         node.trouble(what, text);
         if (!text.contains(" at offset ")) {
-            InvariantViolation vague = new InvariantViolation("F9", node.name() + ": the failure names no file and offset: " + failure);
+            InvariantViolation vague =
+                    new InvariantViolation("F9", node.name() + ": the failure names no file and offset: " + failure);
             vague.initCause(failure);
             node.scheduler().fail(vague);
         }

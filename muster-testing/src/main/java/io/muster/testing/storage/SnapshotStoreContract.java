@@ -257,7 +257,8 @@ public abstract class SnapshotStoreContract {
                 goOn(killed("b"), all, 0);
             }
             assertEquals(List.of(mark(10)), store.marks(1), "a partial download must not be listed");
-            assertEquals(Optional.empty(), store.resume(1, mark(30)), "a different snapshot must not resume the download");
+            assertEquals(
+                    Optional.empty(), store.resume(1, mark(30)), "a different snapshot must not resume the download");
         }
         goOn(open("a"), all, 1);
     }
@@ -296,7 +297,8 @@ public abstract class SnapshotStoreContract {
                     assertThrows(SnapshotDamagedException.class, writer::commit);
                 }
                 assertEquals(List.of(mark(10)), store.marks(1));
-                assertEquals(Optional.empty(), store.resume(1, mark(20)), "an abandoned download must not be resumable");
+                assertEquals(
+                        Optional.empty(), store.resume(1, mark(20)), "an abandoned download must not be resumable");
             }
         }
     }
@@ -365,7 +367,8 @@ public abstract class SnapshotStoreContract {
             store.receive(1, mark(20), new SnapshotContent(500, 5)).close();
             try (SnapshotReader reader = store.read(1, mark(10).last()).orElseThrow()) {
                 store.forget(1);
-                assertArrayEquals(content(10, LARGE), reader.piece(0, LARGE), "an open reader must be able to read to the end");
+                assertArrayEquals(
+                        content(10, LARGE), reader.piece(0, LARGE), "an open reader must be able to read to the end");
             }
             assertEquals(Set.of(2), store.groups());
             assertEquals(List.of(), store.marks(1));

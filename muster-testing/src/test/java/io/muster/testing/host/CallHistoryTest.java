@@ -158,8 +158,8 @@ class CallHistoryTest {
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n3", 0, 2, 1, 11, 2));
         assertTrue(
                 String.valueOf(found.getMessage())
-                        .contains(
-                                "differ at entry 2, Ledger.add(int): the state of bean Ledger on n1 differs from that on n3"),
+                        .contains("differ at entry 2, Ledger.add(int):"
+                                + " the state of bean Ledger on n1 differs from that on n3"),
                 found.getMessage());
         assertEquals(found, group.found());
     }
@@ -178,7 +178,7 @@ class CallHistoryTest {
         apply("n1", 0, 2, 1, 11, 1);
         apply("n1", 2, 3, 2, 12, 2);
         InvariantViolation found = assertThrows(InvariantViolation.class, () -> apply("n2", 0, 3, 2, 12, 2));
-        assertTrue(String.valueOf(found.getMessage()).contains("left out entry 2"), found.getMessage());
+        assertTrue(String.valueOf(found.getMessage()).contains("skipped entry 2"), found.getMessage());
     }
 
     @Test

@@ -61,6 +61,6 @@ class WatchedHandlerTest {
         assertNull(witness.found());
         load(3, 4);
         String found = String.valueOf(witness.found());
-        assertTrue(found.contains("bean stock that n2 has loaded"), found);
+        assertTrue(found.contains("bean stock that n2 restored"), found);
     }
 }

@@ -109,7 +109,9 @@ class PlantedViolationTest {
         legal(Models.keyValue(), failed + "3 50 60 get k -> ok a");
         Verdict.Violation violation = illegal(Models.keyValue(), failed + "3 50 60 get k -> ok b");
         assertTrue(
-                violation.explanation().contains("would be linearizable if these operations, reported as failed, had taken effect"),
+                violation
+                        .explanation()
+                        .contains("would be linearizable if these operations, reported as failed, had taken effect"),
                 violation.explanation());
         assertTrue(violation.explanation().endsWith("2 30 40 put k b -> failed"), violation.explanation());
     }

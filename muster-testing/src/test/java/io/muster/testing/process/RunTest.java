@@ -143,7 +143,7 @@ class RunTest {
                 AssertionError.class,
                 () -> run(Fault.NONE, List.of(new Calm()), List.of(new Writes(), new Mistyped())));
         assertTrue(
-                String.valueOf(failure.getMessage()).contains("no call of the workload 'mistyped' has succeeded"),
+                String.valueOf(failure.getMessage()).contains("no call of the workload 'mistyped' succeeded"),
                 failure::toString);
     }
 
@@ -164,7 +164,7 @@ class RunTest {
     void aServiceThatIsReadyWithoutAQuorumIsFound() {
         List<Nemesis> calm = List.of(new Calm(), new Calm(), new Calm(), new Calm());
         String said = failure(Fault.IS_NOT_READY, calm);
-        assertTrue(said.contains("readiness: node n1 says that it is ready"), said);
+        assertTrue(said.contains("readiness: node n1 reports that it is ready"), said);
     }
 
     @Test

@@ -51,7 +51,7 @@ class ScriptTest {
 
     @Test
     void anAnswerNeedsACommand() {
-        assertEquals("some.script:2: an answer without a command above it", mistake("# a comment\n  n1 leads\n"));
+        assertEquals("some.script:2: output without a preceding command", mistake("# a comment\n  n1 leads\n"));
     }
 
     @Test
@@ -76,7 +76,8 @@ class ScriptTest {
                 forge n2 n1 heartbeat term=1
                 deliver n2 n1
                 """;
-        assertTrue(mistake(halting).startsWith("some.script:4: halted, and no expect names it: [n1: S1 violated"));
+        assertTrue(mistake(halting)
+                .startsWith("some.script:4: a replica halted and no expect command covers it: [n1: S1 violated"));
         Script.parse("some.script", halting + "expect n1 halted=S1\n").run();
     }
 

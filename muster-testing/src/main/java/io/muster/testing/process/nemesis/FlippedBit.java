@@ -46,8 +46,7 @@ public record FlippedBit(double part) implements Nemesis {
                     victim.firstLine(name).isPresent()
                             && victim.firstLine(" at offset ").isPresent(),
                     "node " + victim.id() + " did not report the damage at " + where);
-            Scene.demand(
-                    segment.isIn(aside.resolve("log")), "node " + victim.id() + " modified the damaged " + name);
+            Scene.demand(segment.isIn(aside.resolve("log")), "node " + victim.id() + " modified the damaged " + name);
             // as an operator does; with it the node would not repair itself another time
             Wipe.delete(aside);
         } else {

@@ -32,6 +32,7 @@ public record Kill(Target target) implements Nemesis {
         Scene.demand(victim.alive(), "node " + victim.id() + " had exited before it was killed");
         victim.kill();
         int code = victim.exitCode().orElseThrow();
-        Scene.demand(code == NodeProcess.KILLED, "node " + victim.id() + " exited with code " + code + ", not by SIGKILL");
+        Scene.demand(
+                code == NodeProcess.KILLED, "node " + victim.id() + " exited with code " + code + ", not by SIGKILL");
     }
 }

@@ -66,7 +66,8 @@ public record Partition(Form form) implements Nemesis {
         }
         cluster.awaitReady();
         NodeProcess next = cluster.leader();
-        return new Strike.Happened(cut.size() + " links around " + alone.id() + " were cut; the leader was then " + next.id());
+        return new Strike.Happened(
+                cut.size() + " links around " + alone.id() + " were cut; the leader was then " + next.id());
     }
 
     private List<Link> links(ProcessCluster cluster, NodeProcess alone, NodeProcess bridge) {
