@@ -138,6 +138,6 @@ class NeededFaultsTest {
 
     @Test
     void aFailureThatDoesNotRepeatIsSaidToBeOne() {
-        assertSays(failuresOf(Fickle.class).getFirst(), "not minimised: run again");
+        assertSays(failuresOf(Fickle.class).getFirst(), "not minimised: the test did not fail in the same way");
     }
 }

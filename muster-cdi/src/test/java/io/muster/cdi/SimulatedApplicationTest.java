@@ -126,7 +126,7 @@ class SimulatedApplicationTest {
                 sim.bean("n1", Brittle.class).take();
                 sim.converge();
             });
-            assertTrue(String.valueOf(failure.getMessage()).contains("n3 stops at Brittle.take()"), failure::toString);
+            assertTrue(String.valueOf(failure.getMessage()).contains("n3 halted at Brittle.take()"), failure::toString);
         }
     }
 }
