@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.LongStream;
 
-/** One of the three processes: a node with a state machine that does nothing. The leader measures, the others wait. */
+/**
+ * One of the three processes of {@link WriteBenchmark}: a node with a no-op state machine. The leader measures while
+ * the others wait.
+ */
 public final class BenchmarkNode {
     private static final int[] CALLERS = {1, 64, 256};
     private static final int PAYLOAD = 100;
@@ -123,10 +126,10 @@ public final class BenchmarkNode {
             try {
                 group.submit(new byte[PAYLOAD], options).get();
             } catch (ExecutionException | MusterException e) {
-                throw new IllegalStateException("a write failed: the run is void", e);
+                throw new IllegalStateException("a write failed: the run is invalid", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted: the run is void", e);
+                throw new IllegalStateException("interrupted: the run is invalid", e);
             }
         }
 

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three node processes with many groups that nobody calls: how long until all have a leader, what they cost while they
- * are idle, and how long until all have a leader again when a node has died.
+ * Measures the cost of many idle groups on three node processes: the time until all have a leader, their idle resource
+ * use, and the time to re-elect leaders after a node is killed.
  */
 public final class GroupsBenchmark {
     private static final int NODES = 3;
@@ -69,7 +69,7 @@ public final class GroupsBenchmark {
         BenchmarkProcess dead = nodes.removeFirst();
         dead.kill();
         long died = System.nanoTime();
-        report("all %d groups have a leader %.1f s after the death of a node; the others lead %s", groups, died);
+        report("all %d groups have a leader %.1f s after a node was killed; the others lead %s", groups, died);
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
         idle("idle without that node");
     }
@@ -124,14 +124,14 @@ public final class GroupsBenchmark {
                 process.outputWriter().write(question + "\n");
                 process.outputWriter().flush();
             } catch (IOException e) {
-                throw new UncheckedIOException("a node has ended; its log stands beside its data", e);
+                throw new UncheckedIOException("a node exited; its log is next to its data directory", e);
             }
         }
 
         String hear() throws IOException {
             String line = answers.readLine();
             if (line == null) {
-                throw new IOException("a node has ended; its log stands beside its data");
+                throw new IOException("a node exited; its log is next to its data directory");
             }
             return line;
         }

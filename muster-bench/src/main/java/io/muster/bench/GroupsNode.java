@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** A node with many groups that nobody calls. It answers questions of {@link GroupsBenchmark}, one a line. */
+/** A node process with many idle groups. It answers the queries of {@link GroupsBenchmark}, one per line. */
 public final class GroupsNode {
     private static final byte[] NOTHING = {};
     private static final long LOOK_NANOS = 10_000_000;
@@ -53,7 +53,7 @@ public final class GroupsNode {
                     case "led" -> System.out.println(here.awaitLeaders(words[1]));
                     case "processor" -> System.out.println(processor());
                     case "heap" -> System.out.println(heap() - before);
-                    default -> throw new IllegalArgumentException("no such question: " + line);
+                    default -> throw new IllegalArgumentException("unknown query: " + line);
                 }
             }
         }

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Writes a log of some GiB and measures how long a node reads in it before it can replay it, after a clean stop and
- * after a crash. What was just written comes from the page cache; a cold disk adds what it needs for the newest
- * segments and for a few reads of each older one.
+ * Measures how long a node takes to open a log of several GiB before it can replay it, after a clean stop and after a
+ * crash. The log is read from the page cache; a cold disk adds the time to read the newest segments and a few blocks of
+ * each older one.
  */
 public final class RecoveryBenchmark {
     private static final int ENTRY_BYTES = 1 << 10;

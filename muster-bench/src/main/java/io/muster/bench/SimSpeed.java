@@ -7,9 +7,9 @@ import io.muster.testing.sim.SimOptions;
 import java.util.Locale;
 
 /**
- * How fast simulations are: five whole nodes, 100 writes a second through all of them in turn, every invariant checked,
- * in one thread. Prints simulated seconds for each real second, the pauses of the collector included. As a program:
- * {@code java -cp ... io.muster.bench.SimSpeed [SIMULATED_SECONDS]}.
+ * Measures the speed of the simulator on one thread: five nodes, 100 writes per second sent through each in turn, and
+ * all invariants checked. Prints simulated seconds per real second, including GC pauses. Usage: {@code java -cp ...
+ * io.muster.bench.SimSpeed [SIMULATED_SECONDS]}.
  */
 public final class SimSpeed {
     private static final int NODES = 5;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * A state that is larger than the memory of its process, and than an {@code int} can count: two nodes of three write it
- * to their disks, and the third one, which comes late, fetches it and reads it.
+ * Measures snapshots of a state that exceeds both the heap and the range of an {@code int}. Two of three nodes write it
+ * to disk; the third starts late, then fetches and restores it.
  */
 public final class StateBenchmark {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -121,7 +121,7 @@ public final class StateBenchmark {
         measure("fetched and read by the third", () -> third.glance(MusterNode.DEFAULT_GROUP)
                 .ready());
         if (call(third, 0) != expected || third.status().snapshotIndex() == 0) {
-            throw new IllegalStateException("the third node has another state: " + third.status());
+            throw new IllegalStateException("the third node has a different state: " + third.status());
         }
     }
 

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Starts three node processes with empty data directories below a directory and lets the one that becomes leader
- * measure durable writes. For orientation: the disk and the machine decide as much as the code, so compare figures
- * only within one run on one machine.
+ * Measures durable writes on the leader of three node processes with empty data directories. The results depend on the
+ * disk and machine as much as on the code, so compare figures only within one run.
  */
 public final class WriteBenchmark {
     private static final int NODES = 3;
@@ -69,7 +68,7 @@ public final class WriteBenchmark {
         try (BufferedReader lines = process.inputReader()) {
             lines.lines().forEach(System.out::println);
         } catch (IOException e) {
-            System.err.println("output of a node is lost: " + e.getMessage());
+            System.err.println("cannot read a node's output: " + e.getMessage());
         }
     }
 

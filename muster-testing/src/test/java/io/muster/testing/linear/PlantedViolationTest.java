@@ -177,13 +177,13 @@ class PlantedViolationTest {
         assertEquals(history.subList(3, 4), violation.misfits());
         assertEquals("""
                 key 'k' is not linearizable: no order of its operations explains '3 70 80 read k -> ok a'
-                  longest beginning that has an order, 3 operations:
+                  longest linearizable prefix, 3 operations:
                     1 10 20 write k a -> ok nil
                     2 15 45 write k b -> ok nil
                     3 50 60 read k -> ok b
-                  fits nowhere after it:
+                  cannot follow it:
                     3 70 80 read k -> ok a
-                  the model answers the first: b""", violation.explanation());
+                  the model's result for the first: b""", violation.explanation());
         AssertionError thrown = assertThrows(AssertionError.class, violation::demand);
         assertEquals(violation.explanation(), thrown.getMessage());
     }
