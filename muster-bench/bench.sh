@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures on this machine; needs no arguments. Data goes below target/bench and is removed at the next run.
+# Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh [seconds per row]   durable writes per second of three node processes
-#   bench.sh recovery [GiB]      how long a node reads in a log before it takes part
-#   bench.sh state [GiB]         a state that is larger than the memory: written, fetched by another node and read there
-#   bench.sh simulator [seconds] how many simulated seconds a second of one core is good for
-#   bench.sh groups [N]          what many groups cost that nobody calls: elections, processor, memory, the death of a node
+#   bench.sh recovery [GiB]      time for a node to open its log
+#   bench.sh state [GiB]         time to write, fetch and restore a state larger than the heap
+#   bench.sh simulator [seconds] simulated seconds per second on one core
+#   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -17,7 +17,7 @@ mvn --batch-mode --quiet -DskipTests -pl muster-bench -am compile
 mvn --batch-mode --quiet -pl muster-bench -am dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >/dev/null
 classpath=$here/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
 if [ "${1:-}" = simulator ]; then
-    # a heap whose pages are there before it begins: what the system takes to find them is not the simulator's
+    # Pre-touch the heap so that page faults are not counted as simulator time.
     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms1g -Xmn200m -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch -cp "$classpath" io.muster.bench.SimSpeed "${@:2}"
 fi
 program=WriteBenchmark

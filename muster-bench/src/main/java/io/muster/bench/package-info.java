@@ -1,4 +1,8 @@
-/** Orientation about speed: three node processes on this machine, callers in the leader's process. */
+/**
+ * Benchmarks that run on one machine: writes, recovery, large state, many groups, and the simulator.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
 @NullMarked
 package io.muster.bench;
 
