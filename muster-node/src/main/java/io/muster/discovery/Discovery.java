@@ -10,13 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for addresses of peers again and again: those of a name ({@code muster.discovery.dns}, parity M5), or those in
- * a file ({@code muster.discovery.file}). Addresses have no node ids: who answers there is found out by the handshake,
- * this node itself included.
+ * Periodically discovers peer addresses from a DNS name ({@code muster.discovery.dns}) or a file
+ * ({@code muster.discovery.file}). The addresses have no node ids; the handshake identifies each node, including this
+ * one.
  *
- * <p>An address is never more than a place to look. When there is none for a while, or no answer, the addresses known
- * so far stay. Owned by one thread, which calls {@link #poll}; the question is asked on a thread of its own, one at a
- * time.
+ * <p>Addresses are only hints. If a lookup fails or returns nothing, the known addresses are kept. One thread owns an
+ * instance and calls {@link #poll}; lookups run one at a time on a separate thread.
  */
 public final class Discovery {
     /** More addresses are not used. */

@@ -11,9 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file with addresses of peers, written by a person, a template or a configuration map: {@code host:port}, one a line
- * or with commas between them. A node id before an address, as in {@code muster.peers}, is allowed and means nothing.
- * What follows a {@code #} is a comment.
+ * Parses a file of peer addresses: {@code host:port} values separated by line breaks or commas. A node id before an
+ * address, as in {@code muster.peers}, is allowed and ignored. A {@code #} starts a comment.
  */
 final class PeerFile {
     /** Longer than any list of peers. */
@@ -30,7 +29,7 @@ final class PeerFile {
             throw new IOException(file + " does not exist", e);
         }
         if (bytes.length > BYTES_MAX) {
-            throw new IOException(file + " is longer than " + BYTES_MAX + " bytes: this is no list of peers");
+            throw new IOException(file + " is longer than " + BYTES_MAX + " bytes: it cannot be a list of peers");
         }
         List<PeerAddress> all = new ArrayList<>();
         int number = 0;
@@ -46,7 +45,7 @@ final class PeerFile {
             }
         }
         if (all.isEmpty()) {
-            throw new IOException(file + " names no peer: write host:port, one a line");
+            throw new IOException(file + " lists no peers: write one host:port per line");
         }
         return all;
     }
@@ -55,7 +54,7 @@ final class PeerFile {
         PeerAddress address =
                 PeerAddress.parse("", peer.substring(peer.indexOf('=') + 1).strip());
         if (address == null || address.host().chars().anyMatch(Character::isWhitespace)) {
-            throw new IOException(file + ", line " + line + ": '" + peer + "' is no address: write host:port");
+            throw new IOException(file + ", line " + line + ": '" + peer + "' is not an address: use host:port");
         }
         return address;
     }

@@ -1,6 +1,8 @@
 /**
- * Addresses of peers, and only addresses: discovery never says who votes. Owns no thread but short-lived ones that
- * look up a name. Imports the transport, whose addresses it yields.
+ * Discovery of peer addresses. It supplies only addresses and never determines the voters. Its only threads are
+ * short-lived ones for lookups.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.discovery;

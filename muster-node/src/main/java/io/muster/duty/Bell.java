@@ -6,9 +6,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the owner of mailboxes, and costs one read while the owner is awake. The owner says {@link #sleep()}, looks
- * into its mailboxes once more, waits, and says {@link #awake()}; whoever offers work rings afterwards. So either the
- * owner sees the work in its last look, or the ringer sees it asleep.
+ * Wakes the thread that owns a set of mailboxes, at the cost of one read while that thread is awake. The owner calls
+ * {@link #sleep()}, checks its mailboxes again, waits, and calls {@link #awake()}. A producer signals after it has
+ * offered work, so either the owner's last check sees the work or the producer sees the owner asleep.
  */
 public final class Bell {
     private final AtomicBoolean sleeping = new AtomicBoolean();

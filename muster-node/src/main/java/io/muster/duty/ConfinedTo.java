@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Says which thread a type or field belongs to. Documentation only: {@link Owner#check()} is what enforces it. */
+/** Documents the thread to which a type or field is confined. {@link Owner#check()} enforces the confinement. */
 @Documented
 @Retention(RetentionPolicy.SOURCE)
 @Target({ElementType.TYPE, ElementType.FIELD, ElementType.METHOD})

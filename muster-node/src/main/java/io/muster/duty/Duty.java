@@ -1,8 +1,8 @@
 package io.muster.duty;
 
 /**
- * Work that is done in turns, by a thread in production and by a scheduler in a simulation. A duty never asks a clock:
- * the time it is given is the only one it knows.
+ * A task that runs as repeated iterations of a loop, on a thread in production and on the scheduler in a simulation. It
+ * never reads a clock; the time is passed in.
  */
 public interface Duty {
     /**

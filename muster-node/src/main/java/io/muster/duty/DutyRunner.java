@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives a duty a platform thread. The thread is never interrupted, since an interrupt inside a file channel closes the
- * channel for everybody; it stops by being told. Whatever a duty throws ends it for good: a node must not be half
+ * Runs a {@link Duty} on a platform thread. The thread is stopped by a flag and never interrupted, because an interrupt
+ * closes a file channel for all its users. Any exception ends the duty permanently, so that a node is never partly
  * alive.
  */
 public final class DutyRunner implements Worker {
@@ -48,7 +48,7 @@ public final class DutyRunner implements Worker {
         try {
             turns();
         } catch (Throwable failure) {
-            LOG.log(Level.ERROR, () -> duty.name() + " failed and stops for good", failure);
+            LOG.log(Level.ERROR, () -> duty.name() + " failed and has stopped permanently", failure);
             onFailure.accept(failure);
         } finally {
             try {

@@ -6,16 +6,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands items from many threads to one, in batches and without a lock. The item is its own queue node, so handing over
- * allocates nothing. Bounded: a full or closed mailbox refuses, and the sender must say so to whoever waits.
+ * A bounded, lock-free, multi-producer single-consumer queue that is drained in batches. Items are their own queue
+ * nodes, so offering allocates nothing. A full or closed mailbox rejects an item, and the producer must then notify any
+ * waiting caller.
  *
- * <p>Inside, a stack: senders push, the owner takes all of it at once and turns it round. The depth travels in the
- * nodes, so the bound needs no counter of its own.
+ * <p>It is implemented as a stack that the consumer takes whole and reverses. Each node stores its depth, so the bound
+ * needs no separate counter.
  *
  * @param <T> type of the items
  */
 public final class Mailbox<T extends Mailbox.Item> {
-    /** What can lie in a mailbox; in one at a time, and again as soon as the owner has it. */
+    /**
+     * The base class of queued items. An item is in one mailbox at a time, and can be reused once the consumer has it.
+     */
     public abstract static class Item {
         private @Nullable Item below;
         private int depth;
@@ -53,7 +56,7 @@ public final class Mailbox<T extends Mailbox.Item> {
      */
     public Mailbox(Class<T> type, int capacity, Bell bell) {
         if (capacity < 1) {
-            throw new IllegalArgumentException("mailbox for " + capacity + " items");
+            throw new IllegalArgumentException("invalid mailbox capacity " + capacity);
         }
         this.type = type;
         this.capacity = capacity;

@@ -2,7 +2,7 @@ package io.muster.duty;
 
 import org.jspecify.annotations.Nullable;
 
-/** The one thread that may touch some state. A check costs one comparison and is always on. */
+/** Enforces that some state is confined to one thread. The check costs one comparison and is always enabled. */
 public final class Owner {
     private final String name;
     private volatile @Nullable Thread thread;
@@ -24,7 +24,7 @@ public final class Owner {
     public void claim() {
         Thread owner = thread;
         if (owner != null && owner != Thread.currentThread()) {
-            throw new IllegalStateException(name + " belongs to thread " + owner.getName() + " already");
+            throw new IllegalStateException(name + " already belongs to thread " + owner.getName());
         }
         thread = Thread.currentThread();
     }
@@ -38,7 +38,7 @@ public final class Owner {
         Thread owner = thread;
         if (owner != Thread.currentThread() && owner != null) {
             throw new IllegalStateException(name + " is confined to thread " + owner.getName() + ", but "
-                    + Thread.currentThread().getName() + " came in");
+                    + Thread.currentThread().getName() + " accessed it");
         }
     }
 }

@@ -3,8 +3,8 @@ package io.muster.duty;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who takes the turns of one {@link Duty}: a thread of its own in production ({@link DutyRunner}), events of virtual
- * time in a simulation. Safe for any number of threads.
+ * The executor of one {@link Duty}: a dedicated thread in production ({@link DutyRunner}), or virtual-time events in a
+ * simulation. Thread-safe.
  */
 public interface Worker {
     /** Takes the first turn soon. Once. */

@@ -1,11 +1,12 @@
 /**
- * What runs on a thread of ours, and how such threads hand over work.
+ * The node's threading primitives: loop tasks, their executors and the queues between them.
  *
- * <p>A {@link io.muster.duty.Duty} is work without a thread; {@link io.muster.duty.DutyRunner} gives it one. Between
- * threads there is only {@link io.muster.duty.Mailbox}, woken through {@link io.muster.duty.Bell}. State that belongs
- * to one thread says {@link io.muster.duty.ConfinedTo} and checks its {@link io.muster.duty.Owner}.
+ * <p>A {@link io.muster.duty.Duty} is a task without a thread, and a {@link io.muster.duty.DutyRunner} runs it on one.
+ * Threads communicate only through a {@link io.muster.duty.Mailbox}, and are woken by a {@link io.muster.duty.Bell}.
+ * Thread-confined state is annotated with {@link io.muster.duty.ConfinedTo} and checks its
+ * {@link io.muster.duty.Owner}.
  *
- * <p>All other packages of this module may import it; it imports none of ours.
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.duty;

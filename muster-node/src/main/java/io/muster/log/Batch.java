@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Header of a batch: a run of records under two checksums, starting on a block and never written twice.
+ * The header of a batch: a run of records under two checksums that starts on a block boundary and is never rewritten.
  *
  * <pre>
  * 0                                       64                                payloadBytes+64      next block boundary
@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *                                            62  2  zeros
  * </pre>
  *
- * The salt keeps bytes of another file or forged payloads from parsing, the block exposes a misdirected write, the
- * chain of header checksums a lost one, and {@code durableSeq} tells recovery which batches may have been acknowledged.
+ * <p>The salt prevents bytes of another file or forged payloads from parsing. The block number reveals a misdirected
+ * write, and the chain of header checksums a lost one. {@code durableSeq} tells recovery which batches may have been
+ * acknowledged.
  */
 record Batch(
         long batchSeq,

@@ -5,9 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Turns records into batches: an image of the next bytes of the active segment is built in one pooled direct buffer,
- * and {@link #flush} writes it with one call. Separate from the log since recovery writes its copy with it as well.
- * After an exception it must not be used any more.
+ * Assembles records into batches in a pooled direct buffer, which {@link #flush} appends to the active segment with one
+ * write. Both the log and recovery use it. It must not be used after an exception.
  */
 final class BatchWriter {
     /** An image that grows beyond this is written in several calls: 16 MiB. */
@@ -17,7 +16,7 @@ final class BatchWriter {
     private static final byte[] PADDING = new byte[4096];
 
     /**
-     * Where the next batch goes.
+     * The position of the next batch.
      *
      * @param segment header of the segment
      * @param name name of its file

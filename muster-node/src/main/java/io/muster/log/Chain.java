@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The segments that make up the log, from the oldest to the active one, each under a number that stays the same when
- * older ones go. Never empty; confined to the log thread.
+ * The ordered list of the log's segments, from the oldest to the active one. A segment's number does not change when
+ * older ones are removed. Never empty; confined to the log thread.
  */
 final class Chain {
     private final List<Segment> segments;

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states of all groups at one point of the log, as they were found there. Recovery begins at the newest one and
- * asks what is older only for the entries that it counts: so a segment may go once a checkpoint that needs nothing in
- * it is durable.
+ * The state of all groups at one point in the log. Recovery starts from the newest checkpoint and reads older data only
+ * for the entries that it references. A segment can therefore be deleted once a checkpoint that needs nothing in it is
+ * durable.
  *
- * @param offset where its first batch stands in its segment
- * @param firstBatch number of its first batch; each part is one
- * @param parts payloads as {@link LocalRecord} draws them
+ * @param offset the offset of its first batch in the segment
+ * @param firstBatch the number of its first batch; each part is one batch
+ * @param parts the payloads, in the layout documented at {@link LocalRecord}
  */
 record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
     /** Copies the list. */
@@ -26,7 +26,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         return firstBatch + parts.size() - 1;
     }
 
-    /** Puts checkpoints together from the batches of a segment. */
+    /** Reassembles checkpoints from the batches of a segment. */
     static final class Assembly {
         private final List<ByteBuffer> parts = new ArrayList<>();
         private int offset;

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps two nodes from using one data directory: {@code node.lock} stays locked until {@link #close}. The operating
- * system frees it when the process dies, so a leftover file means nothing.
+ * An exclusive lock on a data directory, held on {@code node.lock} until {@link #close}. The operating system releases
+ * it when the process dies, so a leftover file is harmless.
  *
- * <p>On POSIX systems a process loses its lock of a file when it closes <i>any</i> descriptor of that file. So within
- * a process the file is not even opened a second time, and where that cannot be known (another class loader holds the
- * lock) the second descriptor stays open for ever.
+ * <p>On POSIX systems, closing <i>any</i> descriptor of a file releases the process's lock on it. This class therefore
+ * never opens the file twice in one process. If another class loader holds the lock, the second descriptor is never
+ * closed.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String NAME = "node.lock";
@@ -52,7 +52,7 @@ public final class DirectoryLock implements AutoCloseable {
             throw new LogFailedException(
                     directory.toString(),
                     0,
-                    "cannot make the data directory: name a directory that this process may write",
+                    "cannot create the data directory: choose a directory that this process can write",
                     e);
         }
         if (!Files.exists(directory.resolve(IdentityFile.NAME))) {
@@ -80,7 +80,7 @@ public final class DirectoryLock implements AutoCloseable {
         try {
             Path real = directory.toRealPath();
             if (!HELD.add(real)) {
-                throw inUse(file, "another node of this process");
+                throw inUse(file, "another node in this process");
             }
             try {
                 return lock(real, file, toRead);
@@ -90,7 +90,7 @@ public final class DirectoryLock implements AutoCloseable {
             }
         } catch (IOException | UncheckedIOException e) {
             throw new LogFailedException(
-                    file.toString(), 0, "cannot lock the data directory: does this process own it?", e);
+                    file.toString(), 0, "cannot lock the data directory: check that this process owns it", e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class DirectoryLock implements AutoCloseable {
             lock = channel.tryLock(0, Long.MAX_VALUE, toRead);
         } catch (OverlappingFileLockException e) {
             NEVER_CLOSED.add(channel);
-            throw inUse(file, "another node of this process");
+            throw inUse(file, "another node in this process");
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -121,7 +121,7 @@ public final class DirectoryLock implements AutoCloseable {
         return new LogFailedException(
                 file.toString(),
                 0,
-                "the data directory is in use by " + who + ": stop that one, or give this node a directory of its own",
+                "the data directory is in use by " + who + ": stop that node, or give this node its own directory",
                 null);
     }
 

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries back from the segments. Every record on the way is checked, also those that are only skipped: a
- * length that cannot be trusted leads nowhere. Keeps at most one segment open besides the active one.
+ * Reads entries from the segments. It verifies every record, including those it skips, because skipping relies on the
+ * record's length. It keeps at most one segment open besides the active one.
  */
 final class EntryReader {
     private static final int READ_AHEAD = 64 << 10;
@@ -55,7 +55,7 @@ final class EntryReader {
         return result;
     }
 
-    /** What to read: inside the log, not empty. */
+    /** A non-empty range of entries within the log. */
     record ReadRange(long from, long to, long maxBytes) {}
 
     private void go(int number, long place, LogDevice.File active) {
@@ -103,7 +103,7 @@ final class EntryReader {
                 if (RecordFormat.index(record, 0) != index
                         || RecordFormat.term(record, 0) != group.state.terms().termAt(index)) {
                     throw new LogFailedException(
-                            segment.name(), offset, "not entry " + index + " of group " + groupId, null);
+                            segment.name(), offset, "expected entry " + index + " of group " + groupId, null);
                 }
                 return RecordFormat.entry(record, 0);
             }

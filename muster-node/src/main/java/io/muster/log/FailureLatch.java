@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the first failure of a log for ever. Separate, and the only state that the log thread shares with the
- * thread that prepares segments, because a second try after a failed write or force must not be possible from anywhere.
+ * Holds the first failure of a log permanently. The log thread shares it with the thread that prepares segments, so
+ * that neither can retry after a failed write or fsync.
  */
 final class FailureLatch {
     private final AtomicReference<@Nullable LogFailedException> first = new AtomicReference<>();

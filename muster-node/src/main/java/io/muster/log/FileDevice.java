@@ -25,9 +25,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Files of a directory of the operating system, through {@link FileChannel} and never mapped: a mapped log is two to
- * three times slower to force and turns a full disk into a crash. Directories get mode 0700 and files 0600; symbolic
- * links below the data directory are refused. Every refusal names the path, and a full disk has a type of its own.
+ * The {@link LogDevice} for a directory in the file system. It uses {@link FileChannel} and never maps files, because a
+ * mapped log is two to three times slower to fsync and turns a full disk into a crash. Directories are created with
+ * mode 0700 and files with 0600. Symbolic links below the data directory are rejected. Every exception names the path,
+ * and a full disk causes a {@link NoSpaceException}.
  */
 public final class FileDevice implements LogDevice {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
@@ -41,7 +42,7 @@ public final class FileDevice implements LogDevice {
     private final Set<OpenOption> access;
 
     /**
-     * Uses a directory; makes it if it is missing.
+     * Creates a device for a directory, creating the directory if it is missing.
      *
      * @param directory data directory
      */
@@ -108,7 +109,7 @@ public final class FileDevice implements LogDevice {
                 switch (e) {
                     case AccessDeniedException denied -> "access denied";
                     case NoSuchFileException missing -> "no such file";
-                    case FileAlreadyExistsException there -> "it exists already";
+                    case FileAlreadyExistsException there -> "it already exists";
                     case FileSystemException other when other.getReason() != null -> other.getReason();
                     default -> String.valueOf(e.getMessage());
                 };
@@ -133,7 +134,7 @@ public final class FileDevice implements LogDevice {
 
     private Path path(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("'" + name + "' is no plain name below a data directory");
+            throw new IllegalArgumentException("'" + name + "' is not a plain relative name in a data directory");
         }
         return directory.resolve(name);
     }
@@ -201,7 +202,7 @@ public final class FileDevice implements LogDevice {
     private static void demandRoom(Path path, Path parent, long size) throws IOException {
         long usable = room(parent);
         if (usable < size) {
-            String text = path + ": no room, it takes " + size + " bytes and " + usable + " are left";
+            String text = path + ": not enough space, the file needs " + size + " bytes and " + usable + " are left";
             throw new NoSpaceException(text, new FileSystemException(path.toString(), null, "no space left"));
         }
     }

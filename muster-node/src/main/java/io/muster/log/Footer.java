@@ -7,15 +7,15 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a start needs to know of a finished segment, so that it need not read all of it: which entries are in it and
- * where, the configurations among them, and the newest hard state of each group. It stands in the room that every
- * segment keeps free at its end, and is written by {@link Sealer} after all of the segment was read and found right.
+ * A summary of a finished segment that lets startup skip reading it: the positions of its entries, the configurations
+ * among them, and each group's latest hard state. {@link Sealer} writes it to the space reserved at the end of the
+ * segment after verifying the whole segment.
  *
- * <p>It is never needed and never forced: what is torn, missing, damaged or of another version is no footer, and then
- * the segment itself is read. The salt keeps that of an earlier use of the file from parsing.
+ * <p>A footer is optional and never fsynced. If it is torn, missing, damaged or of another version, the segment itself
+ * is read. The salt prevents a footer from an earlier use of the file from parsing.
  *
- * <p>The same segment always has the same footer, byte for byte. Whoever changes what stands in it, or adds a type of
- * record or a flag of a batch, which a start must not overlook, raises the version.
+ * <p>A given segment always yields the same footer bytes. Increase the version when the content changes, or when adding
+ * a record type or batch flag that startup must not miss.
  *
  * <pre>
  * 0   4  magic "MSFT"                         32  4  header checksum of that batch
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     records as they stand in the segment: CONFIG in their order, then the last HARDSTATE of each group
  * </pre>
  *
- * A <i>stretch</i> is a run of entries of one group and one term, without a hole and close enough together for one
- * point of {@link GroupIndex}.
+ * <p>A <i>stretch</i> is a run of consecutive entries of one group and term that are close enough to share one point of
+ * {@link GroupIndex}.
  */
 final class Footer {
     static final int HEADER = 64;
@@ -39,13 +39,13 @@ final class Footer {
     private static final int VERSION = 1;
     private static final int CRC_FROM = 8;
 
-    /** Is told of each stretch, in the order in which they were begun. */
+    /** Receives the stretches in the order in which they start. */
     interface Stretches {
         /** Entries from an index on, and the place of the first one. */
         void stretch(int group, long index, int count, long term, long place);
     }
 
-    /** Is told of each record. */
+    /** Receives the records. */
     interface Records {
         /** An intact record stands there. */
         void record(ByteBuffer source, int at);
@@ -137,7 +137,7 @@ final class Footer {
                 segment.name(),
                 segment.header().limit(),
                 next.prevLastBatchSeq(),
-                "the footer tells of another content");
+                "the footer does not match the segment");
     }
 
     void each(Stretches visitor) {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Footer} of a segment as it comes to be, batch after batch; never larger than the room that it is for. */
+/** Builds a segment's {@link Footer} batch by batch, within the space reserved for it. */
 final class FooterDraft {
-    /** The stretch of a group that may still grow. */
+    /** A group's last stretch, which may still grow. */
     private static final class Open {
         int at;
         long next = -1;

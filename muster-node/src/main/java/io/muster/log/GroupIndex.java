@@ -3,10 +3,10 @@ package io.muster.log;
 import java.util.Arrays;
 
 /**
- * Where the entries of one group lie: a sparse list of points, each the place of one entry. Between the points k and
- * k+1 all entries from the index of k on stand behind k in the same segment, in order and with no dead entry among
- * them: the first entry of a segment and the first one after a truncation always get a point. A lookup is one binary
- * search and a scan of at most {@link #ENTRIES_BETWEEN} entries or about {@link #BYTES_BETWEEN} of the file.
+ * A sparse index from one group's entry indexes to file positions. The entries between two points follow the first
+ * point in the same segment, in order and without truncated entries among them, because the first entry of a segment
+ * and the first after a truncation always get a point. A lookup is a binary search and a scan of at most
+ * {@link #ENTRIES_BETWEEN} entries or about {@link #BYTES_BETWEEN} bytes.
  */
 final class GroupIndex {
     // footers hold points too: another distance is another version of them

@@ -11,10 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What storage holds of one group, and the rules that every change must keep. Separate from where the bytes lie, so
- * that the log in memory, the log on disk, recovery and the logs that applications bring check the very same rules:
- * each method throws {@link io.muster.raft.InvariantViolation} for a change that none of them may take. Not
- * thread-safe.
+ * The stored Raft state of one group, with the rules that every change must obey. It is independent of the storage
+ * layout, so the in-memory log, the disk log, recovery and custom logs all enforce the same rules. Each method throws
+ * {@link io.muster.raft.InvariantViolation} for an illegal change. This class is not thread-safe.
  */
 public final class GroupState {
     private final TermRuns terms = new TermRuns();
@@ -22,51 +21,47 @@ public final class GroupState {
     private final List<Entry> configs = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
 
-    /** A group of which nothing is known. */
+    /** Creates the state of an empty group. */
     public GroupState() {}
 
     /**
-     * A group as it was found, still without its entries, which are appended next.
+     * Creates the state of a recovered group, whose entries are then added with {@link #append(Entry)}.
      *
-     * @param hardState its newest term, vote and commit hint
-     * @param base the entry behind which its log begins
+     * @param hardState the latest term, vote and commit hint
+     * @param base the entry after which the log starts
      */
     public GroupState(HardState hardState, EntryId base) {
         this.hardState = hardState;
         terms.startAt(base);
     }
 
-    /**
-     * Newest term, vote and commit hint.
-     *
-     * @return {@link HardState#INITIAL} if none was ever saved
-     */
+    /** {@return the latest term, vote and commit hint, or {@link HardState#INITIAL} if none was saved} */
     public HardState hardState() {
         return hardState;
     }
 
     /**
-     * The terms of all entries, and so where the log begins and ends.
+     * Returns the terms of all entries, which also give the bounds of the log.
      *
-     * @return the live object, to be read only
+     * @return the live object, which must not be modified
      */
     public TermRuns terms() {
         return terms;
     }
 
     /**
-     * What {@link LogStore#restored} says of the group.
+     * Returns the value for {@link LogStore#restored}.
      *
-     * @return a copy that later changes do not touch
+     * @return a copy that later changes do not affect
      */
     public Restored restored() {
         return new Restored(hardState, terms.copy(), configs);
     }
 
     /**
-     * Adds the next entry.
+     * Appends an entry.
      *
-     * @param entry continues the log
+     * @param entry the entry, which must continue the log
      */
     public void append(Entry entry) {
         append(entry.index(), entry.term());
@@ -86,13 +81,13 @@ public final class GroupState {
     }
 
     /**
-     * Replaces term, vote and commit hint.
+     * Replaces the term, vote and commit hint.
      *
-     * @param next neither an older term nor a second vote in the same one
+     * @param next the new state; it must not lower the term or change the vote within a term
      */
     public void harden(HardState next) {
         HardState old = hardState;
-        Invariant.check(next.term() >= old.term(), "S12", () -> "term falls from " + old + " to " + next);
+        Invariant.check(next.term() >= old.term(), "S12", () -> "term decreases from " + old + " to " + next);
         Invariant.check(
                 next.term() > old.term() || old.votedFor() == 0 || next.votedFor() == old.votedFor(),
                 "S12",
@@ -105,9 +100,9 @@ public final class GroupState {
     }
 
     /**
-     * Removes the entries from an index on.
+     * Removes the entries from an index onward.
      *
-     * @param from first removed index; none of them may be committed
+     * @param from the first index to remove; it must not be committed
      */
     public void truncate(long from) {
         Invariant.check(
@@ -162,17 +157,17 @@ public final class GroupState {
     }
 
     /**
-     * Lets the log begin behind another entry.
+     * Moves the start of the log to just after the given entry.
      *
      * @param base last entry that a snapshot covers
-     * @return whether the entries behind it have stayed; else the log is empty now
+     * @return true if the later entries were kept; false if the log is now empty
      */
     public boolean startAt(EntryId base) {
         boolean same = terms.holds(base);
         Invariant.check(
                 same || hardState.commit() <= base.index(),
                 "S14",
-                () -> "the log shall begin behind " + base + ", which it does not hold, but " + hardState.commit()
+                () -> "the log cannot start after " + base + ", which it lacks, but " + hardState.commit()
                         + " is committed");
         terms.startAt(base);
         configs.removeIf(config -> !same || config.index() <= base.index());

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** All groups of a log, in the order of their ids: what each of them holds and where. Confined to the log thread. */
+/** The state and entry index of every group in a log, ordered by group id. Confined to the log thread. */
 final class Groups {
-    /** One group: its state, and where its entries lie. */
+    /** The state and entry index of one group. */
     static final class Group {
         final GroupState state;
         final GroupIndex index = new GroupIndex();
@@ -91,7 +91,7 @@ final class Groups {
             EntryId last = lastOf(part, at);
             if (last.index() < Math.max(base.index(), hard.commit())) {
                 throw new IllegalArgumentException(
-                        "group " + part.getInt(at) + " ends at " + last + ", but begins behind " + base + ", " + hard);
+                        "group " + part.getInt(at) + " ends at " + last + ", but starts after " + base + ", " + hard);
             }
             groups.put(part.getInt(at), new Group(new GroupState(hard, base)));
         });

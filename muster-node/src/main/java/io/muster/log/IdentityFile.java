@@ -14,11 +14,11 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code node.id}: who owns a data directory and how its last run ended. Separate from the log since it is read
- * before it, and since it must survive when the log does not.
+ * The file {@code node.id}, which records the owner of a data directory and how its last run ended. It is separate from
+ * the log because it is read first and must survive the loss of the log.
  *
- * <p>Two slots of 4 KiB, the slot with number {@code slotSeq & 1} is the one written; of the valid ones the higher
- * {@code slotSeq} counts. An update writes the other slot in full and forces it, so one slot is always intact.
+ * <p>The file has two slots of 4 KiB. An update writes and fsyncs the whole slot {@code slotSeq & 1}, so the other slot
+ * stays intact. The valid slot with the higher {@code slotSeq} is current.
  *
  * <pre>
  * 0   8  magic "MUSTERID"          40  8  nodeKey                     84  4  blockSize
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *                                                                             then their ids, 16 each
  * </pre>
  *
- * Not thread-safe.
+ * <p>Not thread-safe.
  */
 public final class IdentityFile {
     /** Name below the data directory. */
@@ -89,7 +89,7 @@ public final class IdentityFile {
             demandNoLog(device);
             return create(device, owner, blockBytes, random, clock);
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(NAME, 0, "cannot read or make the identity of this data directory", e);
+            throw new LogFailedException(NAME, 0, "cannot read or create the identity of this data directory", e);
         }
     }
 
@@ -152,7 +152,8 @@ public final class IdentityFile {
                     0,
                     "the identity is " + (device.exists(NAME) ? "damaged in both slots" : "missing")
                             + " but there is a log: this node may have voted and cannot start as a new one."
-                            + " DataDirectory.at(..).repair() lets it come back and get its data from the others",
+                            + " Run DataDirectory.at(..).repair() so that it rejoins and resynchronizes from its"
+                            + " peers",
                     null);
         }
     }
@@ -198,13 +199,13 @@ public final class IdentityFile {
                     NAME, at, "written by a newer version (format " + major + "): upgrade this node", null);
         }
         if ((flags & READMIT) != 0) {
-            throw new LogFailedException(NAME, at, "this node lost data and must be re-admitted to its cluster", null);
+            throw new LogFailedException(NAME, at, "this node lost data and must be readmitted to its cluster", null);
         }
         try {
             return Optional.of(new IdentityFile(device, decode(bytes, at), best));
         } catch (IllegalArgumentException e) {
             // an intact checksum over nonsense: no disk does this
-            throw new LogFailedException(NAME, at, "no identity that this version ever wrote", e);
+            throw new LogFailedException(NAME, at, "the identity is invalid for this version", e);
         }
     }
 
@@ -238,7 +239,7 @@ public final class IdentityFile {
     private static List<UUID> givenUp(UUID first, ByteBuffer bytes, int at) {
         int more = bytes.getInt(at - Integer.BYTES);
         if (more < 0 || more >= LogIdentity.Successor.GIVEN_UP_MAX) {
-            throw new IllegalArgumentException(more + " clusters were given up");
+            throw new IllegalArgumentException(more + " clusters were abandoned");
         }
         List<UUID> all = new ArrayList<>(List.of(first));
         for (int each = at; each < at + 16 * more; each += 16) {
@@ -290,8 +291,8 @@ public final class IdentityFile {
             throw new LogFailedException(
                     NAME,
                     0,
-                    "the log was made with a block size of " + identity.blockBytes() + " B, configured is " + blockBytes
-                            + " B: set it back, it cannot change later",
+                    "the log was created with a block size of " + identity.blockBytes() + " B, but " + blockBytes
+                            + " B is configured: restore the original value, which cannot be changed",
                     null);
         }
     }
@@ -301,7 +302,8 @@ public final class IdentityFile {
         String other = "use another directory";
         return found.nodeId().equals(wanted.nodeId())
                 ? other
-                : "set muster.node.id=" + found.nodeId() + " if it is that node under a new host name, else " + other;
+                : "set muster.node.id=" + found.nodeId() + " if this is that node with a new host name; otherwise "
+                        + other;
     }
 
     /**

@@ -4,7 +4,7 @@ import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Payload of the record that ties a segment to the one before it.
+ * The payload of the LINK record, which chains a segment to its predecessor.
  *
  * <pre>
  * 0  8  prevSegmentSeq, 0 for the first   20 4  header checksum of that batch   32 4  reason

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Records that are no entries: notes of this node to itself, types 0x40 to 0xFF.
+ * The layouts of node-local records (types 0x40 to 0xFF), which are stored in the log but not replicated.
  *
  * <pre>
  * type  name             term field          index field        payload
@@ -23,8 +23,8 @@ import java.util.Arrays;
  *                                                               lastIndex, lastTerm, cutFrom (0)
  * </pre>
  *
- * 0x43 SNAPSHOT_MARK and 0x44 GROUP_OPEN are reserved for what they say. A type that this version does not know stops
- * the node: skipping it could undo what it means.
+ * <p>0x43 SNAPSHOT_MARK and 0x44 GROUP_OPEN are reserved. An unknown type stops the node, because skipping it could
+ * undo its effect.
  */
 final class LocalRecord {
     static final int HARDSTATE = 0x40;

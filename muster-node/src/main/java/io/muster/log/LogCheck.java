@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks through identity and log of a node that does not run. Whether the node could start is found out by {@link
- * LogRecovery}, which stops at the first damage, as it must; behind that {@link LogWalk} tells what else there is.
+ * Verifies the identity file and log of a stopped node. {@link LogRecovery} determines whether the node could start and
+ * stops at the first damage; {@link LogWalk} then reports any further damage.
  */
 public final class LogCheck {
-    /** What a finding means for the node. */
+    /** The severity of a finding. */
     public enum Meaning {
         /** The next start puts it right. */
         HARMLESS,
@@ -30,9 +30,9 @@ public final class LogCheck {
     }
 
     /**
-     * Something that is not as it should be.
+     * A problem found in the data directory.
      *
-     * @param meaning what follows from it
+     * @param meaning the severity
      * @param file name below the data directory
      * @param offset where in the file it begins
      * @param what what was found there
@@ -40,7 +40,7 @@ public final class LogCheck {
     public record Finding(Meaning meaning, String file, long offset, String what) {}
 
     /**
-     * A record as it stands in a segment.
+     * A record as stored in a segment.
      *
      * @param file name below the data directory
      * @param offset where it stands in the file
@@ -175,7 +175,7 @@ public final class LogCheck {
         } catch (LogFailedException e) {
             blocked(e.file(), e.offset(), String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {
-            blocked(file, 0, "the disk refuses: " + e.getMessage());
+            blocked(file, 0, "I/O error: " + e.getMessage());
         }
     }
 
@@ -189,7 +189,7 @@ public final class LogCheck {
         identity = found;
         cluster = found.owner().clusterId();
         for (long at : IdentityFile.damagedSlots(device)) {
-            harmless(IdentityFile.NAME, at, "one of two copies is damaged, and the other one counts");
+            harmless(IdentityFile.NAME, at, "one of two copies is damaged, and the other one is used");
         }
     }
 
@@ -198,7 +198,7 @@ public final class LogCheck {
         SegmentFiles files = new SegmentFiles(device, known, new SplittableRandom(0), () -> Instant.EPOCH);
         LogRecovery.Inspected log = new LogRecovery(files, known, LogOptions.SEGMENT_BYTES_MIN).inspect();
         if (!log.torn().isEmpty()) {
-            String what = "the rest of a write that did not finish, and that nobody was told about";
+            String what = "the remains of an unfinished write that was never acknowledged";
             harmless(log.torn(), log.tornAt(), what);
         }
         for (Segment segment : log.illegible()) {
@@ -212,7 +212,7 @@ public final class LogCheck {
         return identity == null ? 0 : identity.cleanBatchSeq();
     }
 
-    /** What recovery has not come to any more. */
+    /** Visits the part of the log that recovery did not reach. */
     private final class Rest implements LogWalk.Visitor {
         @Override
         public void batch(Segment segment, int offset, ByteBuffer payload) {

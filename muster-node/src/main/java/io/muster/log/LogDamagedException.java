@@ -1,72 +1,56 @@
 package io.muster.log;
 
 /**
- * Recovery found that data which had been durable, and may have been acknowledged, is damaged or missing. The log is
- * left exactly as it was found: cutting it here could undo a vote or lose an acknowledged write.
+ * Thrown when recovery finds that durable, possibly acknowledged data is damaged or missing. The log is left unchanged,
+ * because truncating it could undo a vote or lose an acknowledged write.
  */
 public final class LogDamagedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Name of the file below the data directory. */
+    /** The file name, relative to the data directory. */
     private final String file;
-    /** Where in the file. */
+    /** The offset in the file. */
     private final long offset;
-    /** The batch that should be there. */
+    /** The number of the expected batch. */
     private final long expectedBatch;
-    /** What was found there. */
+    /** A description of the damage. */
     private final String what;
 
     /**
-     * Names the place.
+     * Creates an exception for damage at the given position.
      *
-     * @param file name of the file below the data directory
-     * @param offset where in the file
-     * @param expectedBatch number of the batch that should be intact there, 0 if that is not known
-     * @param what what was found instead
+     * @param file the file name, relative to the data directory
+     * @param offset the offset in the file
+     * @param expectedBatch the number of the batch expected there, or 0 if unknown
+     * @param what a description of the damage
      */
     public LogDamagedException(String file, long offset, long expectedBatch, String what) {
         super(file + " at offset " + offset + ", batch " + expectedBatch + ": " + what
-                + ". Acknowledged data is damaged, nothing was changed. Do not delete single files:"
-                + " DataDirectory.at(..).verify() tells all that is wrong, and repair() lets the node come back and get"
-                + " its data from the others");
+                + ". Acknowledged data is damaged; nothing was changed. Do not delete individual files:"
+                + " DataDirectory.at(..).verify() lists all problems, and repair() lets the node rejoin"
+                + " and resynchronize from its peers");
         this.file = file;
         this.offset = offset;
         this.expectedBatch = expectedBatch;
         this.what = what;
     }
 
-    /**
-     * Where the damage begins.
-     *
-     * @return name of the file below the data directory
-     */
+    /** {@return the name of the damaged file, relative to the data directory} */
     public String file() {
         return file;
     }
 
-    /**
-     * Where the damage begins.
-     *
-     * @return offset in the file
-     */
+    /** {@return the offset at which the damage begins} */
     public long offset() {
         return offset;
     }
 
-    /**
-     * What should be there.
-     *
-     * @return number of the batch, 0 if that is not known
-     */
+    /** {@return the number of the expected batch, or 0 if unknown} */
     public long expectedBatch() {
         return expectedBatch;
     }
 
-    /**
-     * What was found instead.
-     *
-     * @return in words, without the place
-     */
+    /** {@return a description of the damage, without its position} */
     public String what() {
         return what;
     }

@@ -4,21 +4,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Port to the files of one data directory. Separate so that the simulator can put a disk below log and snapshots that
- * loses what was not forced, tears writes and fails on demand.
+ * The file operations on one data directory. The log and the snapshots access files only through this interface, so the
+ * simulator can substitute a disk that loses unsynced data, tears writes and fails on demand.
  *
- * <p>Names are relative to the data directory, with {@code /} as separator: {@code node.id},
- * {@code log/0000000000000001.seg}. All methods throw {@link java.io.UncheckedIOException} when the disk refuses,
- * {@link NoSpaceException} if it is full.
- * Methods may be called by different threads at a time, those of one {@link File} by one thread at a time.
+ * <p>Names are relative to the data directory and use {@code /} as the separator, as in {@code node.id} or
+ * {@code log/0000000000000001.seg}. All methods throw {@link java.io.UncheckedIOException} on an I/O error, and
+ * {@link NoSpaceException} if the disk is full. A device may be called concurrently; each {@link File} is used by one
+ * thread at a time.
  */
 public interface LogDevice {
-    /** An open file. One that was made with a size keeps it; one that was made empty grows as it is written. */
+    /** An open file. A file created with a size keeps that size; a file created empty grows as it is written. */
     interface File extends AutoCloseable {
         /**
-         * Writes all bytes of the buffers one after the other. Not durable before {@link #force}.
+         * Writes all remaining bytes of the buffers, in order. They are not durable until {@link #force}.
          *
-         * @param position offset in the file; where a growing file ends at most
+         * @param position the offset in the file; for a growing file, at most its current size
          * @param buffers what to write, from position to limit; consumed
          */
         void write(long position, ByteBuffer... buffers);
@@ -28,20 +28,16 @@ public interface LogDevice {
          *
          * @param position offset in the file
          * @param target receives the bytes at its position
-         * @return number of bytes read, 0 at or behind the end
+         * @return the number of bytes read; 0 at or beyond the end of the file
          */
         int read(long position, ByteBuffer target);
 
-        /**
-         * Size of the file.
-         *
-         * @return bytes
-         */
+        /** {@return the size of the file in bytes} */
         long size();
 
         /**
-         * Makes all written bytes durable, and the size that holds them ({@code force(false)}). A failure says nothing
-         * about which bytes are.
+         * Makes all written bytes and the file size durable, like {@code FileChannel.force(false)}. After a failure, it
+         * is unknown which bytes are durable.
          */
         void force();
 
@@ -50,7 +46,7 @@ public interface LogDevice {
     }
 
     /**
-     * Names of the files in a directory, sorted; directories in it are left out.
+     * Lists the files in a directory in sorted order, without subdirectories.
      *
      * @param directory such as {@code log}; empty for the data directory itself
      * @return plain names; empty if the directory does not exist
@@ -58,8 +54,8 @@ public interface LogDevice {
     List<String> list(String directory);
 
     /**
-     * Makes a file that does not exist yet and fills it with zeros, really written and not left as a hole; its
-     * directory is made if it is missing. Neither content nor name is durable yet.
+     * Creates a new file and fills it with zeros, which are actually written: the file is not sparse. Creates its
+     * directory if necessary. Neither the content nor the name is durable yet.
      *
      * @param name name of the file
      * @param size bytes, 0 for a file that grows
@@ -68,7 +64,7 @@ public interface LogDevice {
     File create(String name, long size);
 
     /**
-     * Opens a file that exists.
+     * Opens an existing file.
      *
      * @param name name of the file
      * @return the open file
@@ -76,7 +72,7 @@ public interface LogDevice {
     File open(String name);
 
     /**
-     * Renames a file atomically, replacing the target. Not durable before the directory is forced.
+     * Renames a file atomically, replacing the target. The change is not durable until {@link #forceDirectory}.
      *
      * @param from present name
      * @param to new name in the same directory
@@ -84,7 +80,7 @@ public interface LogDevice {
     void rename(String from, String to);
 
     /**
-     * Removes a file. Not durable before the directory is forced.
+     * Deletes a file. The change is not durable until {@link #forceDirectory}.
      *
      * @param name name of the file
      */
@@ -98,30 +94,29 @@ public interface LogDevice {
     void forceDirectory(String directory);
 
     /**
-     * Whether a file exists. A device that keeps files over a power loss answers for directories as well: one that is
-     * empty may have yet to be forced.
+     * Returns whether a file exists. A device whose files survive a power failure must also answer for directories,
+     * because an empty directory may still need an fsync.
      *
      * @param name name of the file or directory
-     * @return true if it does
+     * @return true if it exists
      */
     boolean exists(String name);
 
     /**
-     * How much new files may take.
+     * Returns the free space available for new files. Other processes may consume it at any time.
      *
      * @param directory such as {@code log}
-     * @return bytes, {@link Long#MAX_VALUE} if nobody knows; others may take them meanwhile
+     * @return the number of bytes, or {@link Long#MAX_VALUE} if unknown
      */
     default long room(String directory) {
         return Long.MAX_VALUE;
     }
 
     /**
-     * How much the disk below a directory holds in all, taken or not. What {@link #room} says is compared with it, to
-     * warn before nothing is left.
+     * Returns the total size of the disk that holds a directory. The low-disk warning compares {@link #room} with it.
      *
      * @param directory such as {@code log}
-     * @return bytes, {@link Long#MAX_VALUE} if nobody knows: then nobody is warned
+     * @return the number of bytes, or {@link Long#MAX_VALUE} if unknown, which disables the warning
      */
     default long capacity(String directory) {
         return Long.MAX_VALUE;

@@ -4,26 +4,26 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log cannot be used: the disk refused, or a file is not ours or written by a newer version. Final for this run:
- * the node stops taking part, and only a restart reads again what is really there.
+ * Thrown when the log is unusable because of an I/O error, or because a file has another owner or a newer format. The
+ * failure lasts for this run: the node stops participating, and only a restart rereads the disk.
  */
 public final class LogFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Name of the file below the data directory. */
+    /** The file name, relative to the data directory. */
     private final String file;
-    /** Where in the file. */
+    /** The offset in the file. */
     private final long offset;
-    /** Whether only space is missing. */
+    /** Whether the only problem is a full disk. */
     private final boolean full;
 
     /**
-     * Names the place.
+     * Creates an exception for a failure at the given position.
      *
-     * @param file name of the file below the data directory
-     * @param offset where in the file
+     * @param file the file name, relative to the data directory
+     * @param offset the offset in the file
      * @param what what failed, and what to do if that is known
-     * @param cause the refusal of the disk, if there was one
+     * @param cause the underlying I/O error, or null
      */
     public LogFailedException(String file, long offset, String what, @Nullable Throwable cause) {
         super(file + " at offset " + offset + ": " + what + (cause == null ? "" : " (" + said(cause) + ")"), cause);
@@ -37,28 +37,20 @@ public final class LogFailedException extends RuntimeException {
         return cause instanceof IOException ? cause.toString() : String.valueOf(cause.getMessage());
     }
 
-    /**
-     * Where it happened.
-     *
-     * @return name of the file below the data directory
-     */
+    /** {@return the name of the affected file, relative to the data directory} */
     public String file() {
         return file;
     }
 
-    /**
-     * Where it happened.
-     *
-     * @return offset in the file
-     */
+    /** {@return the offset of the failure in the file} */
     public long offset() {
         return offset;
     }
 
     /**
-     * Whether nothing is wrong but that the disk is full.
+     * Returns whether the only problem is a full disk.
      *
-     * @return true if a restart goes well once there is space
+     * @return true if a restart succeeds once there is free space
      */
     public boolean full() {
         return full;

@@ -1,8 +1,8 @@
 package io.muster.log;
 
 /**
- * The log needs another segment and the disk has no room for it. Nothing is wrong with the log, and nothing is lost:
- * the same write goes well once there is space.
+ * Thrown when the log needs another segment and the disk is full. The log is intact and nothing is lost: the same write
+ * succeeds once there is free space.
  */
 public final class LogFullException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -6,17 +6,17 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the identity file says about a data directory.
+ * The content of a data directory's identity file.
  *
  * @param owner cluster and node
- * @param incarnation random, made with the directory and never 0: a node that lost its disk comes back as another one
- * @param logId random, made with the directory: keeps segments of different directories apart
+ * @param incarnation a random nonzero id of the directory, which reveals a node that has lost its disk
+ * @param logId a random id that distinguishes the segments of different directories
  * @param createdAtMillis when the directory was made; information only
  * @param blockBytes alignment of batches, fixed with the directory
  * @param cleanStop whether the last run stopped cleanly and nothing was written since; also true if nothing ever was
  * @param cleanBatchSeq number of the last batch of the last clean stop, 0 if there was none: everything up to it is
  *     durable
- * @param successor the cluster that was made of these data alone, null if they belong to the one that they came from
+ * @param successor the cluster created from this directory by forced recovery, or null if there was none
  */
 public record LogIdentity(
         LogOwner owner,
@@ -28,13 +28,13 @@ public record LogIdentity(
         long cleanBatchSeq,
         @Nullable Successor successor) {
     /**
-     * A cluster that one node has made of its data, when the majority of the old one was lost. The files go on saying
-     * whose they were, which nobody outside of the node ever sees: so one write changes the cluster, whatever there is.
+     * A cluster created from one node's data after the old cluster lost its majority. The other files keep the original
+     * owner, which is never visible outside the node, so a single write changes the cluster.
      *
      * @param clusterId its id
      * @param madeAtMillis when it was made
-     * @param complete whether the log says so as well; until then no node may start from it
-     * @param givenUp the clusters that these data belonged to before, that of the owner first and the last one last
+     * @param complete whether the log has been updated too; until then the node must not start
+     * @param givenUp the clusters that the data belonged to before, oldest (the owner's) first
      */
     public record Successor(UUID clusterId, long madeAtMillis, boolean complete, List<UUID> givenUp) {
         /** Most clusters that are remembered. */

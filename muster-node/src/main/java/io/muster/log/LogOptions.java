@@ -3,14 +3,14 @@ package io.muster.log;
 import io.muster.record.RecordFormat;
 
 /**
- * How the log lays out its files.
+ * The file layout and fsync settings of a log.
  *
  * @param segmentBytes size of a segment file, a multiple of {@code blockBytes} between 32 KiB and 1 GiB; 64 MiB by
  *     default. A change counts for new segments
  * @param blockBytes alignment of batches, 512 by default or 4096 for disks with such sectors; fixed with the data
  *     directory
- * @param force whether {@link LogStore#force} reaches the disk; true by default. With false (fsync mode {@code os})
- *     a crash of the process loses nothing, a crash of the machine may lose acknowledged writes of the newest segment
+ * @param force whether {@link LogStore#force} reaches the disk; true by default. With false (fsync mode {@code os}) a
+ *     crash of the process loses nothing, a crash of the machine may lose acknowledged writes of the newest segment
  */
 public record LogOptions(int segmentBytes, int blockBytes, boolean force) {
     /** Smallest segment: 32 KiB. */

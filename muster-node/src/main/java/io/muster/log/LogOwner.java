@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * Whose data a directory holds.
+ * The node and cluster that own a data directory.
  *
- * @param clusterId id of the cluster, all zero bits while it is not known
+ * @param clusterId the cluster id; all zero bits while it is unknown
  * @param nodeId configured id of the node, 1 to 255 bytes of UTF-8
- * @param nodeKey the number that stands for the node id in records and messages, positive
+ * @param nodeKey the positive number that represents the node id in records and messages
  */
 public record LogOwner(UUID clusterId, String nodeId, long nodeKey) {
-    /** Checks name and key. */
+    /** Validates the node id and key. */
     public LogOwner {
         int bytes = nodeId.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > 255) {

@@ -10,23 +10,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a log holds, and makes the place where it goes on.
- *
+ * Recovers a log at startup: determines its valid content and prepares the position for new writes.
  * <ol>
- *   <li>The newest segment with a valid LINK and CHECKPOINT is the end of the log. It is read up to its first invalid
- *       batch n. <b>P</b>, the last batch proven durable, is the highest {@code durableSeq} in any valid batch header
- *       of this and newer files, or the last batch of the last clean stop. {@code n <= P} is damage and stops the node.
- *       {@code n > P} is a torn tail, which nobody was told about: it is cut.
+ *   <li>The newest segment with a valid LINK and CHECKPOINT ends the log. It is read up to its first invalid batch n.
+ *       Let <b>P</b> be the last batch proven durable: the highest {@code durableSeq} in any valid batch header of this
+ *       or a newer file, or the last batch of the last clean stop. {@code n <= P} is damage and stops the node.
+ *       {@code n > P} is a torn tail that was never acknowledged, and is discarded.
  *   <li>The links lead back to older segments. A link is written only when everything before it is durable, so all
- *       their batches must be intact. A {@link Footer} may stand for a segment whose entries are known to be committed:
- *       then {@link Sealer} reads it soon after the start. A segment that is missing ends the way back: its absence is
- *       damage if the newest checkpoint counts an entry in it, else it was removed because no checkpoint did.
- *   <li>After a clean stop the log goes on in place. Otherwise the valid batches of the newest segment are copied
- *       into a fresh one under a new salt, and the name of the copy is the switch: its content is forced first, then
- *       the name, then the old file goes. So nothing is ever written next to torn bytes, what only the page cache
- *       knew after a failed force becomes durable, and a crash at any point leaves either the old segment or a
- *       complete copy.
- *   <li>Files that are not part of the log are deleted last: until then their headers may prove something.
+ *       their batches must be intact. A {@link Footer} may replace reading a segment whose entries are known to be
+ *       committed; {@link Sealer} then verifies it soon after startup. A missing segment ends the chain. That is damage
+ *       if the newest checkpoint references an entry in it; otherwise it was deleted deliberately.
+ *   <li>After a clean stop, the log continues in place. Otherwise the valid batches of the newest segment are copied to
+ *       a new segment with a new salt. The copy's content is fsynced, then its name, and then the old file is deleted.
+ *       Thus nothing is written next to torn bytes, data that was only in the page cache after a failed fsync becomes
+ *       durable, and a crash leaves either the old segment or a complete copy.
+ *   <li>Files that are not part of the log are deleted last, because their headers may prove that a batch was durable.
  * </ol>
  */
 final class LogRecovery {
@@ -34,7 +32,7 @@ final class LogRecovery {
     private static final int GLANCE = 16 << 10;
 
     /**
-     * What was found.
+     * The result of recovery.
      *
      * @param finished the log from its oldest segment to the one before the active
      * @param writer positioned behind the last batch, in the active segment
@@ -50,7 +48,7 @@ final class LogRecovery {
         }
     }
 
-    /** A segment of the log with its LINK. */
+    /** A segment of the log with its LINK record. */
     record ChainLink(Segment segment, SegmentScan.Linked linked) {
         Link link() {
             return linked.link();
@@ -66,7 +64,7 @@ final class LogRecovery {
     }
 
     /**
-     * The newest segment as far as it counts.
+     * The valid part of the newest segment.
      *
      * @param scan behind its last valid batch
      * @param opening the checkpoint that it begins with
@@ -102,7 +100,7 @@ final class LogRecovery {
     }
 
     /**
-     * What is known of a log that was only read.
+     * The result of a read-only inspection.
      *
      * @param torn name of the segment with an unfinished write at its end, empty if there is none
      * @param tornAt where that begins
@@ -173,7 +171,7 @@ final class LogRecovery {
                 && first == (batch.batchSeq() == 1);
         if (!sound) {
             throw new LogDamagedException(
-                    at.segment().name(), SegmentHeader.BYTES, batch.batchSeq(), "the link contradicts itself: " + link);
+                    at.segment().name(), SegmentHeader.BYTES, batch.batchSeq(), "the link is inconsistent: " + link);
         }
     }
 
@@ -200,7 +198,7 @@ final class LogRecovery {
             records += checkpoints.first() == null ? 0 : batch.recordCount();
             if (!batch.is(Batch.LINK) && !checkpoints.add(batch, scan.batchOffset(), scan.payload(batch))) {
                 throw new LogDamagedException(
-                        at.segment().name(), scan.batchOffset(), batch.batchSeq(), "a checkpoint is not complete");
+                        at.segment().name(), scan.batchOffset(), batch.batchSeq(), "a checkpoint is incomplete");
             }
             endsWithMark = batch.is(Batch.MARK);
         }
@@ -249,11 +247,11 @@ final class LogRecovery {
     }
 
     /**
-     * The way from the oldest segment to the newest one.
+     * The state of the pass from the oldest segment to the newest.
      *
      * @param finished collects the segments before the newest one
      * @param illegible collects those whose footer is damaged, if none is trusted
-     * @param trusting whether a footer may stand for its segment; else it must say what the segment says
+     * @param trusting whether a footer may replace reading its segment; if false, it must match the segment
      */
     private record Way(List<Sealer.Finished> finished, List<Segment> illegible, boolean trusting) {}
 
@@ -334,7 +332,7 @@ final class LogRecovery {
         }
     }
 
-    /** Is given each batch, and its payload until the next one. */
+    /** Receives each batch; the payload is valid until the next call. */
     private interface Batches {
         /** What was read. */
         void batch(Batch batch, int offset, ByteBuffer payload);

@@ -1,16 +1,16 @@
 package io.muster.log;
 
 /**
- * Counters of a log since it was opened.
+ * The counters of a log since it was opened.
  *
- * @param units calls of {@link LogStore#write} with something in it
- * @param writes writes of replicas in these units
+ * @param units non-empty calls of {@link LogStore#write}
+ * @param writes {@link io.muster.raft.Write} objects in those calls
  * @param entries entries appended
- * @param batches batches written, with those that the log adds for itself
+ * @param batches batches written, including the log's internal ones
  * @param bytes bytes written to segments, padding included
- * @param forces forces of segments that reached the disk
- * @param segments segments that were begun
- * @param segmentsGone segments that left the log because no group needed them any more
+ * @param forces fsyncs of segments
+ * @param segments segments started
+ * @param segmentsGone segments removed because no group needed them
  * @param entriesRead entries read back
  */
 public record LogStats(
@@ -23,6 +23,6 @@ public record LogStats(
         long segments,
         long segmentsGone,
         long entriesRead) {
-    /** Nothing has happened. */
+    /** The counters of an unused log. */
     public static final LogStats ZERO = new LogStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 }

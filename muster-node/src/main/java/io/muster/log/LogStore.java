@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Stable storage of all groups of one node. Confined to one thread (the log thread), except where a method says
- * otherwise.
+ * The stable storage for the Raft logs and hard states of all groups of one node. It is confined to the log thread
+ * unless a method says otherwise.
  *
- * <p>The driver drains what the replicas want written into one <i>unit</i>, calls {@link #write} and {@link #force},
- * and only then reports the sequences of the unit as persisted. The log itself knows no sequences: a unit is a list
- * in order.
+ * <p>The node collects the replicas' pending writes into a write batch (a <i>unit</i>), calls {@link #write} and
+ * {@link #force}, and only then reports the writes as persisted. The log ignores their sequence numbers; a write batch
+ * is simply an ordered list.
  *
- * <p>A failed write or force is final: a second try after a failed fsync proves nothing, since the page cache may show
- * bytes that the disk lacks. From then on every method except {@link #stats} and {@link #close} throws the same
- * {@link LogFailedException}; only a restart, which reads what is really there, gets out of it.
+ * <p>A failed write or fsync is permanent. A retry after a failed fsync proves nothing, because the page cache may show
+ * bytes that are not on disk. Afterwards every method except {@link #stats} and {@link #close} throws the same
+ * {@link LogFailedException} until a restart rereads the disk.
  */
 public interface LogStore extends AutoCloseable {
     /**
-     * What storage holds of a group, as of all writes so far: before the first write of a run this is what recovery
-     * found.
+     * Returns the stored state of a group, including all writes so far. Before the first write, this is the recovered
+     * state.
      *
      * @param group id of the group
      * @return newest hard state, the terms of all entries and the configurations among them; {@link Restored#empty()}
@@ -29,50 +29,43 @@ public interface LogStore extends AutoCloseable {
      */
     Restored restored(int group);
 
-    /**
-     * Every group that was ever written.
-     *
-     * @return their ids, a copy
-     */
+    /** {@return a copy of the ids of all groups in the log} */
     SortedSet<Integer> groups();
 
     /**
-     * Writes a unit of any number of groups, in the order of the list. Nothing of it is durable before
-     * {@link #force} has returned; after a crash any prefix of its records may be there, never a record without
-     * those before it.
+     * Writes a batch for any number of groups, in list order. Nothing is durable until {@link #force} returns. After a
+     * crash, any prefix of the records may remain, but never a record without those before it.
      *
      * @param unit what to write; an empty list does nothing
      * @throws IllegalArgumentException if an entry is larger than this log can hold; nothing was written
-     * @throws io.muster.raft.InvariantViolation if a write does not continue its group: a gap, a falling term, a second
-     *     vote in a term, a truncation at or below the commit hint or the base, a base that goes back. The log is
-     *     unusable afterwards
-     * @throws LogFullException if another segment is needed and the disk has no room for it. A beginning of the unit
-     *     may have been written. Nothing else may be written until the same unit was given again and went through: it
-     *     goes on where it stopped
+     * @throws io.muster.raft.InvariantViolation if a write does not continue its group: a gap, a lower term, a second
+     *     vote in a term, a truncation at or below the commit hint or the base, or a lower base. The log is unusable
+     *     afterwards
+     * @throws LogFullException if another segment is needed and the disk is full. A prefix may have been written.
+     *     Nothing else may be written until a retry with the same batch succeeds; the retry resumes after that prefix
      * @throws LogFailedException if storage failed, now or before
      */
     void write(List<Write> unit);
 
     /**
-     * Lets go of a group that will never be written again: {@link #groups} leaves it out, and its entries keep no
-     * space. A crash before the next {@link #force} may bring it back; then it is to be forgotten once more.
+     * Removes a group that will never be written again: {@link #groups} omits it, and its entries no longer retain
+     * space. A crash before the next {@link #force} may restore the group, which must then be removed again.
      *
-     * @param group id of the group; one that the log does not hold changes nothing
-     * @throws LogFullException if that needs room and there is none: nothing was forgotten, and the same call goes well
-     *     later
+     * @param group the group id; an unknown id has no effect
+     * @throws LogFullException if there is no space for the change; nothing was removed, and the call can be retried
      * @throws LogFailedException if storage failed, now or before
      */
     void forget(int group);
 
     /**
-     * Makes everything written so far durable with one force of the file.
+     * Makes everything written so far durable with one fsync.
      *
      * @throws LogFailedException if storage failed, now or before
      */
     void force();
 
     /**
-     * Reads entries back; what was written but not yet forced is visible.
+     * Reads entries, including those that are written but not yet durable.
      *
      * @param group id of the group
      * @param from first index
@@ -84,9 +77,9 @@ public interface LogStore extends AutoCloseable {
     List<Entry> read(int group, long from, long to, long maxBytes);
 
     /**
-     * How much of the log a group keeps from being removed: what lies between the oldest segment that holds one of its
-     * entries and the end, with the entries of all other groups there. So it grows for a group that writes nothing,
-     * too, and a snapshot by this measure lets go of segments that only an idle group still needs.
+     * Returns how much of the log a group prevents from being deleted: the distance from the oldest segment with one of
+     * its entries to the end, including other groups' entries. It grows even for an idle group, so a snapshot triggered
+     * by it releases segments that only that group needs.
      *
      * @param group id of the group
      * @return bytes, 0 if the log holds no entry of the group
@@ -94,50 +87,50 @@ public interface LogStore extends AutoCloseable {
     long span(int group);
 
     /**
-     * Proves the last batch: writes and forces an empty batch unless there is nothing new since the last proof. The
-     * driver calls it when the log has been idle for about a second; rot in a batch that was never proven looks like
-     * a torn write.
+     * Records that the last batch is durable by writing and fsyncing an empty batch, unless nothing was written since
+     * the last such record. The node calls this after about a second of idleness. Without it, corruption of the last
+     * batch is indistinguishable from a torn write.
      *
-     * @throws LogFullException if the disk has no room for that; it may be tried again
+     * @throws LogFullException if the disk is full; the call can be retried
      * @throws LogFailedException if storage failed, now or before
      */
     void mark();
 
     /**
-     * Whether the log will need more room on the disk soon. If it cannot have that, a node keeps what is left for
-     * votes and changes of members, and takes no commands: so a cluster whose disks are all full can still elect and
-     * be read.
+     * Returns whether the log will soon need more disk space. If that space is unavailable, the node rejects commands
+     * and reserves the rest for votes and membership changes, so a cluster whose disks are all full can still elect a
+     * leader and serve reads.
      *
-     * @return false by default: the log needs no room of which it knows
+     * @return true if more space is needed soon; false by default
      */
     default boolean low() {
         return false;
     }
 
     /**
-     * Makes the next segment ready, so that {@link #write} never waits for one, removes those that no group needs any
-     * more, and reads a part of what the start has not read. Does nothing if nothing is to be done, so it may be called
-     * every second. May be called on another thread, one at a time; since that one may end later than the owner, it
-     * does nothing once the log is closed.
+     * Performs background maintenance: prepares the next segment so that {@link #write} never waits for one, removes
+     * unneeded segments, and verifies some of the data that startup skipped. It does nothing if there is no work, so it
+     * can be called every second. It may be called from another thread, one call at a time. That thread may outlive the
+     * owner, so the method does nothing once the log is closed.
      *
-     * @throws LogDamagedException if something is damaged that was durable. The log can be used nevertheless; the next
-     *     start will find the same
-     * @throws java.io.UncheckedIOException if no file could be made, {@link NoSpaceException} because the disk is full,
-     *     or if one could not be deleted: nothing is lost yet, it may be called again
+     * @throws LogDamagedException if durable data is damaged. The log remains usable, and the next start finds the same
+     *     damage
+     * @throws java.io.UncheckedIOException if a file cannot be created or deleted ({@link NoSpaceException} if the disk
+     *     is full); nothing is lost, and the call can be retried
      * @throws LogFailedException if storage failed, now or before
      */
     void prepare();
 
     /**
-     * Counters since the log was opened. May be called on any thread; none of them ever falls.
+     * Returns the counters since the log was opened, which never decrease. May be called from any thread.
      *
      * @return a consistent snapshot
      */
     LogStats stats();
 
     /**
-     * Stops cleanly: forces everything, proves it, and notes in the identity file that the next start may go on in
-     * place. After a failure it only lets go of the files. Closing twice does nothing.
+     * Closes the log cleanly: fsyncs everything, records that it is durable, and notes in the identity file that the
+     * next start may continue in place. After a failure it only releases the files. Further calls have no effect.
      */
     @Override
     void close();

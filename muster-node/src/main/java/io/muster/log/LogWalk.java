@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the batches of a log from the oldest to the newest, and over every place that is damaged. For those who
- * want to see what is there: {@link LogRecovery} decides what counts, and nothing may be built on what is met here.
+ * Visits all batches of a log from oldest to newest, skipping damaged regions. It is for diagnostics only:
+ * {@link LogRecovery} decides what is valid, and no state may be built from this walk.
  */
 final class LogWalk {
     private static final int LINK_AHEAD = 16 << 10;
     private static final int READ_AHEAD = 1 << 20;
 
-    /** Is told what is met. */
+    /** Receives the batches and damaged regions. */
     interface Visitor {
         /** An intact batch; its payload is gone after the call. */
         void batch(Segment segment, int offset, ByteBuffer payload);

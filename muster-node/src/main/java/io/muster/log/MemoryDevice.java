@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Files that are gone with the process, for nodes without a data directory. Nothing is ever refused, and a force has
- * nothing to do. Safe for any number of threads.
+ * An in-memory {@link LogDevice} for nodes without a data directory. It has no I/O errors, and fsync does nothing.
+ * Thread-safe.
  */
 public final class MemoryDevice implements LogDevice {
     private static final class Content {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A log that forgets everything when the process ends: for tests and for state that may be lost. It checks the same
- * rules as the one on disk. Confined to one thread.
+ * An in-memory {@link LogStore} for tests and disposable state. It enforces the same rules as the disk log. Confined to
+ * one thread.
  */
 public final class MemoryLog implements LogStore {
     private static final class Group {
@@ -153,6 +153,6 @@ public final class MemoryLog implements LogStore {
 
     private void demandOpen() {
         Invariant.check(!closed, "log", () -> "the log is used after it was closed");
-        Invariant.check(sound, "log", () -> "the log is used after it has refused a write");
+        Invariant.check(sound, "log", () -> "the log is used after it rejected a write");
     }
 }

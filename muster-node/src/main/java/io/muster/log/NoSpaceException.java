@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The disk has no room for a file, or the quota is used up. Apart from other refusals of the disk, since nothing is
- * broken: once there is space, the same goes well.
+ * Thrown when the disk is full or the quota is exhausted. Unlike after other I/O errors, nothing is broken: the same
+ * operation succeeds once there is free space.
  */
 public final class NoSpaceException extends UncheckedIOException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Names the place.
+     * Creates an exception for a full disk.
      *
-     * @param text path of the file, and what is missing
-     * @param cause the refusal of the file system
+     * @param text the path of the file and the space needed
+     * @param cause the error from the file system
      */
     public NoSpaceException(String text, IOException cause) {
         super(text, cause);

@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Rebuilds the groups from the batches of one segment after the other. It begins with what the newest checkpoint says;
- * of the batches before that it takes the entries that the checkpoint counts, and to those after it the rules of
- * {@link GroupState} apply as when they were written. Separate from recovery, which decides what counts: everything
- * that gets here is intact and counts, so whatever does not fit is damage.
+ * Rebuilds the groups' states from the batches of the log, segment by segment. It starts from the newest checkpoint,
+ * takes the entries that the checkpoint references from earlier batches, and applies later batches under the rules of
+ * {@link GroupState}. Recovery passes only intact, valid batches, so any inconsistency is damage.
  */
 final class Replay {
     private final Checkpoint start;
@@ -40,7 +39,7 @@ final class Replay {
             this.groups = new Groups(start.parts());
         } catch (InvariantViolation | IllegalArgumentException e) {
             throw new LogDamagedException(
-                    in, start.offset(), start.firstBatch(), "a checkpoint that cannot be: " + e.getMessage());
+                    in, start.offset(), start.firstBatch(), "invalid checkpoint: " + e.getMessage());
         }
     }
 
@@ -119,12 +118,12 @@ final class Replay {
         if (!lacking.isEmpty() && !missing.isEmpty()) {
             throw new LogDamagedException(missing, 0, 0, "the segment is missing, and " + lacking);
         }
-        demand(lacking.isEmpty(), batch, offset, "the checkpoint counts more than there is: " + lacking);
+        demand(lacking.isEmpty(), batch, offset, "the checkpoint references missing entries: " + lacking);
         hardStates.forEach((id, state) -> demand(
                 groups.open(id).state.hardState().equals(state),
                 batch,
                 offset,
-                "the checkpoint differs from what the records before it say of group " + id));
+                "the checkpoint differs from the preceding records of group " + id));
     }
 
     private void record(Batch batch, int batchOffset, ByteBuffer payload, int at) {
@@ -132,9 +131,9 @@ final class Replay {
         int type = RecordFormat.type(payload, at);
         int length = payload.getInt(at + 4);
         int expectedLength = LocalRecord.lengthOf(type);
-        demand(expectedLength < 0 || expectedLength == length, batch, offset, "a record of a wrong length");
-        demand(batch.is(Batch.LINK) == (type == LocalRecord.LINK), batch, offset, "a lost link");
-        demand(batch.is(Batch.CHECKPOINT) == (type == LocalRecord.CHECKPOINT), batch, offset, "a lost checkpoint");
+        demand(expectedLength < 0 || expectedLength == length, batch, offset, "a record has the wrong length");
+        demand(batch.is(Batch.LINK) == (type == LocalRecord.LINK), batch, offset, "a misplaced link");
+        demand(batch.is(Batch.CHECKPOINT) == (type == LocalRecord.CHECKPOINT), batch, offset, "a misplaced checkpoint");
         try {
             if (batch.batchSeq() < start.firstBatch()) {
                 gather(payload, at, batchOffset);
@@ -148,7 +147,7 @@ final class Replay {
                     file,
                     offset,
                     batch.batchSeq(),
-                    "a record of group " + RecordFormat.group(payload, at) + " does not fit: " + e.getMessage());
+                    "a record of group " + RecordFormat.group(payload, at) + " is inconsistent: " + e.getMessage());
         }
     }
 
@@ -220,7 +219,7 @@ final class Replay {
                 part >= 0 && part < expected.size() && found.equals(expected.get(part)),
                 batch,
                 offset,
-                "the checkpoint differs from what the records before it say");
+                "the checkpoint differs from the preceding records");
     }
 
     private void demandKnown(int type, int offset) {

@@ -9,13 +9,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every finished segment once, in the background, and gives it a {@link Footer} if all of it is right: a segment
- * right after it was finished, and those that were there at the start one after the other, a slice a turn. So a start
- * need not read them, and what it has not read is still looked at soon after it.
+ * Verifies each finished segment once in the background and then writes its {@link Footer}. A segment is verified right
+ * after it is finished; those present at startup are verified in turn, one slice per call. Startup can thus skip them
+ * without leaving them unchecked.
  *
- * <p>What is found wrong takes the footer away, durably. Then every start reads that segment, finds the same, and does
- * what has to be done about it. This run goes on, since nothing that it says to others stands on those bytes; unless it
- * is the footer that is wrong, and not the segment: that one may have been believed.
+ * <p>If a segment is damaged, its footer is durably removed, so every later start reads the segment and handles the
+ * damage. The current run continues, because nothing it sends to peers depends on those bytes. The exception is a wrong
+ * footer on an intact segment, which startup may have trusted.
  */
 final class Sealer {
     /** How much of the segments of earlier runs is read in a turn. */
@@ -23,10 +23,10 @@ final class Sealer {
 
     private static final int READ_AHEAD = 1 << 20;
 
-    /** A segment that another one follows, and the link of that one, which says where it ends. */
+    /** A finished segment and its successor's link, which records where it ends. */
     record Finished(Segment segment, Link next) {}
 
-    /** How far a segment was read. */
+    /** The progress of verifying one segment. */
     private static final class Reading {
         final Finished what;
         final FooterDraft draft;
@@ -195,7 +195,7 @@ final class Sealer {
             }
         } catch (UncheckedIOException e) {
             if (!hasLeft(segment)) {
-                throw latch.trip(segment.name(), at, "a damaged segment cannot be marked as such", e);
+                throw latch.trip(segment.name(), at, "cannot mark a segment as damaged", e);
             }
         }
     }

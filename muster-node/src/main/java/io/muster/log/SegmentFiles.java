@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * The files of the log by name: {@code log/<16 hex digits>.seg} is a segment, {@code log/*.tmp} one that is being
- * made. A segment gets its name only after its content was forced, and counts only after the directory was.
+ * Names, lists and creates the log's files. {@code log/<16 hex digits>.seg} is a segment and {@code log/*.tmp} one
+ * under construction. A segment is named only after its content is fsynced, and is valid only after the directory is.
  */
 final class SegmentFiles {
     static final String DIRECTORY = "log";
@@ -191,7 +191,7 @@ final class SegmentFiles {
      */
     static SegmentHeader header(LogDevice device, String name) {
         if (!SEGMENT.matcher(name).matches()) {
-            throw new LogFailedException(name, 0, "this file is no segment of a log: move it away", null);
+            throw new LogFailedException(name, 0, "this file is not a log segment: move it away", null);
         }
         ByteBuffer page = ByteBuffer.allocate(SegmentHeader.BYTES);
         try (LogDevice.File file = device.open(name)) {

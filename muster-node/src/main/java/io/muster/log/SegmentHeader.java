@@ -6,8 +6,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first 4 KiB of a segment file: written twice (at 0 and at 2048), forced before the file gets its name, and never
- * changed. One valid copy is enough.
+ * The first 4 KiB of a segment file. The header is stored twice (at 0 and 2048), fsynced before the file is named, and
+ * never changed. One valid copy suffices.
  *
  * <pre>
  * 0          4096       +1 block                            endBlock        limit              size

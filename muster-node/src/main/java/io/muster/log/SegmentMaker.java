@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Makes a segment that is part of the log from the moment it has its name: the first one, or one that takes the place
- * of another. Its content is complete and durable before that.
+ * Creates a segment that joins the log as soon as it is named: the first segment, or a replacement for another. Its
+ * content is complete and durable before that.
  */
 final class SegmentMaker {
     private static final int COPY_AT_ONCE = 4 << 20;
@@ -36,7 +36,7 @@ final class SegmentMaker {
     }
 
     private static Batch demand(SegmentScan scan) {
-        return scan.demand("the disk gives other bytes than a moment ago");
+        return scan.demand("the disk returned different bytes on a second read");
     }
 
     private static void carry(LogRecovery.End end, Window window, BatchWriter writer) {

@@ -8,10 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the next segment ready, and makes it from one that the log does not need any more if there is one: so a log
- * that is compacted keeps its room on a disk that others fill. The one part of a log that two threads use: the
- * background thread fills it, the log thread takes from it. The lock is held while a segment is made, since the log
- * thread could not do better than wait for it.
+ * Keeps the next segment preallocated. It recycles unneeded segments, so a compacted log keeps its space on a disk that
+ * other processes fill. The background thread fills the pool and the log thread takes from it. The lock is held while a
+ * segment is created, because the log thread would have to wait for it anyway.
  */
 final class SegmentPool {
     /** How many old segments wait to be used again; more than these are deleted. */
@@ -92,7 +91,7 @@ final class SegmentPool {
         } catch (NoSpaceException e) {
             throw new LogFullException(e);
         } catch (UncheckedIOException e) {
-            throw latch.trip(SegmentFiles.nameOf(nextSeq), 0, "the log needs another segment and cannot have it", e);
+            throw latch.trip(SegmentFiles.nameOf(nextSeq), 0, "cannot create the next log segment", e);
         }
     }
 
@@ -120,7 +119,7 @@ final class SegmentPool {
         try {
             step.run();
         } catch (UncheckedIOException e) {
-            throw latch.trip(SegmentFiles.nameOf(nextSeq), 0, "cannot force a new segment", e);
+            throw latch.trip(SegmentFiles.nameOf(nextSeq), 0, "cannot fsync a new segment", e);
         }
     }
 }

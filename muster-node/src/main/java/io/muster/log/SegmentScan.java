@@ -4,7 +4,7 @@ import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the batches of one segment in order, as far as they are valid and follow each other. */
+/** Iterates over the batches of one segment while they are valid and consecutive. */
 final class SegmentScan {
     private final Segment segment;
     private final Window window;
@@ -23,7 +23,7 @@ final class SegmentScan {
         this.prevCrc = prevCrc;
     }
 
-    /** The LINK batch of a segment: its header and what it says. */
+    /** The header and payload of a segment's LINK batch. */
     record Linked(Batch batch, Link link) {}
 
     /**
@@ -105,7 +105,10 @@ final class SegmentScan {
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
         if (!ends) {
             throw new LogDamagedException(
-                    segment.name(), offset, next.prevLastBatchSeq(), "the segment does not end as its successor says");
+                    segment.name(),
+                    offset,
+                    next.prevLastBatchSeq(),
+                    "the segment does not end where its successor's link says");
         }
     }
 

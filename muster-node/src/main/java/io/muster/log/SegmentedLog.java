@@ -14,20 +14,19 @@ import java.util.SortedSet;
 import java.util.random.RandomGenerator;
 
 /**
- * One log for all groups of a node, in a chain of zero-filled files of fixed size. A unit costs one write and one
- * force, however many groups it is for: on the machine we measured, that is 7 to 125 times faster than a file per
- * group.
+ * The standard {@link LogStore}: one log for all groups of a node, in a chain of preallocated fixed-size files. A write
+ * batch costs one write and one fsync for any number of groups, which was measured to be 7 to 125 times faster than a
+ * file per group.
  *
- * <p>What makes it safe, in one place: a block that holds acknowledged records is never written again; each batch
- * says up to which batch everything is durable; a segment begins with a LINK that is written only when all before it
- * is durable; and the first failed write or force is the last. {@link LogRecovery} is the other half of that bargain.
+ * <p>Safety rests on four rules, on which {@link LogRecovery} relies. A block with acknowledged records is never
+ * rewritten. Each batch records up to which batch the log is durable. A segment starts with a LINK that is written only
+ * when everything before it is durable. The first failed write or fsync ends all writing.
  *
- * <p>Segments go when nobody needs them: a checkpoint says which entries of each group count, and once it is durable,
- * older segments without any of them become the next ones. A compaction that empties a segment adds such a checkpoint
- * to its unit, so that this costs no force of its own.
+ * <p>A checkpoint records the live entries of each group. Once it is durable, older segments without live entries are
+ * recycled. A compaction that empties a segment adds a checkpoint to its own write batch, so it needs no extra fsync.
  *
- * <p>A unit that does not fit into the rest of a segment starts the next one. A unit larger than a segment is split
- * at a batch, and what stands in the old segment is forced before the next one begins.
+ * <p>A write batch that does not fit in the rest of a segment starts the next one. One that is larger than a segment is
+ * split at a batch boundary, and the old segment is fsynced before the next is started.
  */
 public final class SegmentedLog implements LogStore {
     /** Which part of a segment is kept for the time when there is no room for the next one. */
@@ -111,7 +110,7 @@ public final class SegmentedLog implements LogStore {
     private static void demandRoom(LogRecovery.Recovered recovered, LogOptions options) {
         int count = recovered.groups().count();
         if (count > options.groupsMax()) {
-            String what = "the log holds " + count + " groups, segments of " + options.segmentBytes() + " bytes take "
+            String what = "the log holds " + count + " groups, segments of " + options.segmentBytes() + " bytes hold "
                     + options.groupsMax() + ": use larger segments";
             throw new LogFailedException(SegmentFiles.DIRECTORY, 0, what, null);
         }
@@ -152,7 +151,7 @@ public final class SegmentedLog implements LogStore {
             throw latch.trip(writer.name(), writer.endOffset(), "write failed", e);
         } catch (RuntimeException e) {
             // what is in memory and what is on disk have parted: nothing may be built on either
-            latch.trip(writer.name(), writer.endOffset(), "a write broke off", e);
+            latch.trip(writer.name(), writer.endOffset(), "a write was aborted", e);
             throw e;
         }
         units++;
@@ -252,7 +251,7 @@ public final class SegmentedLog implements LogStore {
         int size = entry.payload().size();
         if (size > options.payloadBytesMax()) {
             throw new IllegalArgumentException("entry " + entry.index() + " of group " + group + " has " + size
-                    + " bytes, segments of " + options.segmentBytes() + " bytes take at most "
+                    + " bytes, segments of " + options.segmentBytes() + " bytes hold at most "
                     + options.payloadBytesMax() + ": use larger segments or a smaller limit for commands");
         }
         return size;
@@ -348,7 +347,7 @@ public final class SegmentedLog implements LogStore {
             writer.force();
             forces++;
         } catch (UncheckedIOException e) {
-            throw latch.trip(writer.name(), writer.endOffset(), "force failed", e);
+            throw latch.trip(writer.name(), writer.endOffset(), "fsync failed", e);
         }
         // the newest checkpoint is durable now: from here on no recovery asks for anything older
         if (neededFrom > chain.first()) {
@@ -461,7 +460,7 @@ public final class SegmentedLog implements LogStore {
         } catch (LogFullException unproven) {
             // not even the mark has room: the next start looks at the last batch itself
         } catch (UncheckedIOException e) {
-            throw latch.trip(IdentityFile.NAME, 0, "cannot note the clean stop", e);
+            throw latch.trip(IdentityFile.NAME, 0, "cannot record the clean stop", e);
         } finally {
             reader.close();
             file.close();

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A data directory that is only looked at. What a start would clear away stays where it is, and everything else that
- * would change a file is refused. Files are opened for reading, so a copy on a medium that cannot be written will do.
+ * A read-only view of a data directory. It skips the cleanup that startup would do and rejects every other change.
+ * Files are opened for reading, so a copy on read-only media works.
  */
 public final class UntouchedDevice implements LogDevice {
     private final LogDevice files;
@@ -30,7 +30,7 @@ public final class UntouchedDevice implements LogDevice {
     }
 
     private static UnsupportedOperationException refused(String name) {
-        return new UnsupportedOperationException(name + " would change, and is only to be looked at");
+        return new UnsupportedOperationException(name + " cannot be modified: the directory is opened read-only");
     }
 
     @Override

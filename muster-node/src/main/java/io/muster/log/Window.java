@@ -2,7 +2,7 @@ package io.muster.log;
 
 import java.nio.ByteBuffer;
 
-/** The part of a file that was read last, read ahead and grown as needed: all reading of segments goes through one. */
+/** A growing read-ahead buffer over a file, used for all reads of segments. */
 final class Window {
     private final int readAhead;
     private ByteBuffer buffer;

@@ -1,16 +1,22 @@
 /**
- * What a node must never forget, on disk: one segmented log for all groups, and the identity of its data directory.
+ * The durable Raft log: one segmented log for all groups of a node, and the identity file of its data directory.
  *
- * <p><b>Thread.</b> A {@link io.muster.log.LogStore} belongs to the log thread. Only
+ * <p><b>Threads.</b> A {@link io.muster.log.LogStore} is confined to the log thread. Only
  * {@link io.muster.log.LogStore#prepare} may run on another thread, and {@link io.muster.log.LogStore#stats} on any.
- * There is no thread, timer or retry in here. Interrupting the owner closes its files: nobody may do that.
+ * The package has no threads, timers or retries. Never interrupt the log thread: that closes its files.
  *
- * <p><b>Formats.</b> Each is drawn once, in the Javadoc of the class that codes it: {@code SegmentHeader},
- * {@code Batch}, {@code LocalRecord}, {@link io.muster.log.IdentityFile}, and {@link io.muster.record.RecordFormat}
- * for what disk and wire share. The book's page {@code file-format.md} explains how they play together.
+ * <p><b>Formats.</b> Each format is documented at the class that encodes it: {@code SegmentHeader}, {@code Batch},
+ * {@code LocalRecord}, {@code IdentityFile} and {@link io.muster.record.RecordFormat}. The page {@code file-format.md}
+ * gives an overview.
  *
- * <p>May import the core, the record format and the JDK. Files are reached through {@link io.muster.log.LogDevice}
- * only, time and randomness are handed in, so that the simulator runs this code on a disk that loses and tears writes.
+ * <p>Files are accessed only through {@link io.muster.log.LogDevice}, and time and randomness are passed in, so the
+ * simulator can run this code on a disk that loses and tears writes.
+ *
+ * <p>This package is internal, except for these types, which are public API: {@link io.muster.log.LogStore},
+ * {@link io.muster.log.LogDevice}, {@link io.muster.log.LogOwner}, {@link io.muster.log.LogStats},
+ * {@link io.muster.log.FileDevice}, {@link io.muster.log.GroupState}, {@link io.muster.log.LogDamagedException},
+ * {@link io.muster.log.LogFailedException}, {@link io.muster.log.LogFullException} and
+ * {@link io.muster.log.NoSpaceException}.
  */
 @NullMarked
 package io.muster.log;

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of one record, the same on disk and on the wire, so that one checksum guards an entry from the leader's
- * memory to every disk. Separate from log and wire because both carry it and neither may know the other.
+ * The binary format of a log record. It is the same on disk and on the wire, so one checksum protects an entry from the
+ * leader's memory to every disk.
  *
  * <pre>
  * 0        4        8        12   13   14    16              24              32            length
@@ -18,25 +18,24 @@ import java.util.zip.CRC32C;
  * +--------+--------+--------+----+----+-----+---------------+---------------+-------------+
  * </pre>
  *
- * All numbers are big-endian. {@code crc32c} covers bytes 4 to length - 1, {@code length} is that of the whole record.
- * Types below 0x40 are {@linkplain EntryKind entries}; types from 0x40 on are local to a log. {@code cdc} and
- * {@code flags} are written zero and must be zero: they are reserved.
+ * <p>All numbers are big-endian. {@code crc32c} covers bytes 4 to length - 1, and {@code length} is that of the whole
+ * record. Types below 0x40 are {@linkplain EntryKind entries}; types from 0x40 are local to one log. {@code cdc} and
+ * {@code flags} are reserved and must be zero.
  */
 public final class RecordFormat {
-    /** Bytes before the payload. */
+    /** The size of the header in bytes. */
     public static final int HEADER = 32;
-    /** Largest payload that is ever read: 16 MiB. */
+    /** The maximum payload size: 16 MiB. */
     public static final int PAYLOAD_MAX = 16 << 20;
-    /** First type that is not an entry of the replicated log. */
+    /** The first type that is not a replicated entry. */
     public static final int LOCAL_TYPES = 0x40;
 
     private RecordFormat() {}
 
     /**
-     * Size of an entry as a record.
+     * {@return the size of an entry's record in bytes, including the header}
      *
      * @param entry the entry
-     * @return bytes, header included
      */
     public static int sizeOf(Entry entry) {
         return HEADER + entry.payload().size();
@@ -94,10 +93,10 @@ public final class RecordFormat {
     }
 
     /**
-     * Whether a whole, undamaged record stands at the position of a buffer. Never reads outside position and limit.
+     * Checks for a complete, intact record at the buffer's position. Never reads outside the position and limit.
      *
      * @param source big-endian buffer
-     * @return its length, or 0 if there is none
+     * @return the length of the record, or 0 if there is none
      */
     public static int validLength(ByteBuffer source) {
         int start = source.position();
@@ -115,55 +114,50 @@ public final class RecordFormat {
     }
 
     /**
-     * Type of the record at an offset.
+     * {@return the type of the record at an offset}
      *
-     * @param source buffer that holds a valid record there
+     * @param source a buffer with a valid record at that offset
      * @param at offset of the record
-     * @return its type
      */
     public static int type(ByteBuffer source, int at) {
         return source.get(at + 12) & 0xFF;
     }
 
     /**
-     * Group of the record at an offset.
+     * {@return the group id of the record at an offset}
      *
-     * @param source buffer that holds a valid record there
+     * @param source a buffer with a valid record at that offset
      * @param at offset of the record
-     * @return its group
      */
     public static int group(ByteBuffer source, int at) {
         return source.getInt(at + 8);
     }
 
     /**
-     * Term field of the record at an offset.
+     * {@return the term field of the record at an offset}
      *
-     * @param source buffer that holds a valid record there
+     * @param source a buffer with a valid record at that offset
      * @param at offset of the record
-     * @return the term
      */
     public static long term(ByteBuffer source, int at) {
         return source.getLong(at + 16);
     }
 
     /**
-     * Index field of the record at an offset.
+     * {@return the index field of the record at an offset}
      *
-     * @param source buffer that holds a valid record there
+     * @param source a buffer with a valid record at that offset
      * @param at offset of the record
-     * @return the index
      */
     public static long index(ByteBuffer source, int at) {
         return source.getLong(at + 24);
     }
 
     /**
-     * Payload of the record at an offset.
+     * {@return a copy of the payload of the record at an offset}
      *
-     * @param source buffer that holds a valid record there
+     * @param source a buffer with a valid record at that offset
      * @param at offset of the record
-     * @return a copy of its bytes
      */
     public static Payload payload(ByteBuffer source, int at) {
         byte[] bytes = new byte[source.getInt(at + 4) - HEADER];
@@ -172,9 +166,9 @@ public final class RecordFormat {
     }
 
     /**
-     * The entry at an offset.
+     * Decodes the entry at an offset.
      *
-     * @param source buffer that holds a valid record of an entry there
+     * @param source a buffer with a valid record of an entry at that offset
      * @param at offset of the record
      * @return the entry
      * @throws IllegalArgumentException if the type is unknown to this build, or index or term are not positive
@@ -184,7 +178,7 @@ public final class RecordFormat {
     }
 
     /**
-     * CRC32C of a range of a buffer; the buffer's position does not move.
+     * Computes the CRC32C of a range of a buffer, without changing its position.
      *
      * @param source any buffer
      * @param at first byte

@@ -1,4 +1,8 @@
-/** The bytes of a record, shared by disk and wire. Imports the core and nothing else of this module. */
+/**
+ * The record format shared by the log and the wire protocol.
+ *
+ * <p>This package is internal, except for these types, which are public API: {@link io.muster.record.RecordFormat}.
+ */
 @NullMarked
 package io.muster.record;
 

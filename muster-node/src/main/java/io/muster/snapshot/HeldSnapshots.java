@@ -18,17 +18,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which snapshots a {@link SnapshotStore} holds, who reads them and when one may go, for whoever writes such a
- * store. Where they are is up to the store: it gives each a name, and deletes by it.
+ * Bookkeeping for {@link SnapshotStore} implementations: tracks the stored snapshots and their readers, and decides
+ * when one can be deleted. The store decides where snapshots are kept; it names each and deletes it by name.
  *
- * <p>Safe for any number of threads. {@link #marks}, {@link #damage} and {@link #groups} never wait.
+ * <p>This class is thread-safe. {@link #marks}, {@link #damage} and {@link #groups} never block.
  */
 public final class HeldSnapshots {
     private static final Comparator<Held> NEWEST_FIRST = Comparator.comparingLong((Held held) -> held.last.index())
             .thenComparingLong(held -> held.last.term())
             .reversed();
 
-    /** What counts as a snapshot, damaged or not. */
+    /** A stored snapshot, which may be damaged. */
     public static final class Held {
         private final String name;
         private final int group;
@@ -40,9 +40,9 @@ public final class HeldSnapshots {
         private boolean superseded;
 
         /**
-         * Not offered to anybody before it is known to be {@link #intact}.
+         * Creates the record of a snapshot, which is not available to readers until it is marked {@link #intact}.
          *
-         * @param name by which the store finds it
+         * @param name the name by which the store finds the snapshot
          * @param group id of its group
          * @param last last entry that it covers
          */
@@ -52,11 +52,7 @@ public final class HeldSnapshots {
             this.last = last;
         }
 
-        /**
-         * By what the store finds it.
-         *
-         * @return the name that it was made with
-         */
+        /** {@return the name by which the store finds this snapshot} */
         public String name() {
             return name;
         }
@@ -70,10 +66,10 @@ public final class HeldSnapshots {
         }
 
         /**
-         * Its head was read, or written.
+         * Marks this snapshot as intact after its header was read or written.
          *
-         * @param found what it stands for
-         * @return this
+         * @param found the snapshot's last entry and members
+         * @return this object
          */
         public Held intact(SnapshotMark found) {
             mark = found;
@@ -81,7 +77,8 @@ public final class HeldSnapshots {
         }
 
         /**
-         * Takes it out of {@link HeldSnapshots#marks}. It stays until there is a better one.
+         * Marks this snapshot as damaged, which removes it from {@link HeldSnapshots#marks}. It is kept until it is
+         * replaced.
          *
          * @param what the damage
          */
@@ -98,18 +95,19 @@ public final class HeldSnapshots {
     private final Map<Integer, List<Held>> snapshots = new ConcurrentHashMap<>();
 
     /**
-     * Holds nothing yet.
+     * Creates an empty instance.
      *
-     * @param delete deletes the snapshot of a name, and says whether it could; if not, it is tried again with the next
+     * @param delete deletes the named snapshot and returns whether it succeeded; a failure is retried with the next
+     *     snapshot
      */
     public HeldSnapshots(Predicate<String> delete) {
         this.delete = delete;
     }
 
     /**
-     * Takes in what was found at start.
+     * Registers a snapshot found at startup.
      *
-     * @param held one that is there; takes the place of any of its name
+     * @param held the snapshot, which replaces any with the same name
      */
     public void add(Held held) {
         lock.lock();
@@ -130,10 +128,10 @@ public final class HeldSnapshots {
     }
 
     /**
-     * As {@link SnapshotStore#marks}.
+     * Implements {@link SnapshotStore#marks}.
      *
-     * @param group its id
-     * @return newest first
+     * @param group the group id
+     * @return the marks, newest first
      */
     public List<SnapshotMark> marks(int group) {
         List<SnapshotMark> marks = new ArrayList<>();
@@ -147,30 +145,30 @@ public final class HeldSnapshots {
     }
 
     /**
-     * As {@link SnapshotStore#damage}.
+     * Implements {@link SnapshotStore#damage}.
      *
-     * @param group its id
-     * @return that of the newest
+     * @param group the group id
+     * @return the damage of the newest snapshot, if any
      */
     public Optional<SnapshotDamagedException> damage(int group) {
         return of(group).stream().findFirst().map(newest -> newest.damage);
     }
 
     /**
-     * As {@link SnapshotStore#groups}.
+     * Implements {@link SnapshotStore#groups}.
      *
-     * @return their ids, a copy
+     * @return a copy of the group ids
      */
     public Set<Integer> groups() {
         return new TreeSet<>(snapshots.keySet());
     }
 
     /**
-     * As {@link SnapshotStore#check}.
+     * Implements {@link SnapshotStore#check}.
      *
-     * @param store reads them
-     * @param group its id
-     * @return one for each damaged snapshot
+     * @param store the store that reads the snapshots
+     * @param group the group id
+     * @return one exception for each damaged snapshot
      */
     public List<SnapshotDamagedException> check(SnapshotStore store, int group) {
         List<SnapshotDamagedException> found = new ArrayList<>();
@@ -193,11 +191,12 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Keeps a snapshot from being deleted, for a reader.
+     * Pins a snapshot for a reader, so that it is not deleted.
      *
-     * @param group its id
+     * @param group the group id
      * @param last last entry that the snapshot covers
-     * @return to be {@linkplain #release released}; empty if there is none, or it is known to be damaged
+     * @return the snapshot, which must be {@linkplain #release released}; empty if it does not exist or is known to be
+     *     damaged
      */
     public Optional<Held> lend(int group, EntryId last) {
         lock.lock();
@@ -215,9 +214,9 @@ public final class HeldSnapshots {
     }
 
     /**
-     * A reader has finished.
+     * Unpins a snapshot when its reader has finished.
      *
-     * @param held what he was lent
+     * @param held the snapshot returned by {@link #lend}
      */
     public void release(Held held) {
         lock.lock();
@@ -230,10 +229,10 @@ public final class HeldSnapshots {
     }
 
     /**
-     * Makes a snapshot count, and deletes the others of its group, except those that somebody reads.
+     * Makes a snapshot current and deletes the group's other snapshots, except those that are being read.
      *
-     * @param fresh an intact one
-     * @param naming makes it durable under its name; if that throws, everything stays as it was
+     * @param fresh an intact snapshot
+     * @param naming makes the snapshot durable under its name; if it throws, nothing changes
      */
     public void publish(Held fresh, Runnable naming) {
         lock.lock();
@@ -254,9 +253,9 @@ public final class HeldSnapshots {
     }
 
     /**
-     * As {@link SnapshotStore#forget}, but for downloads, which are not held here.
+     * Implements {@link SnapshotStore#forget}, except for partial downloads, which this class does not track.
      *
-     * @param group its id
+     * @param group the group id
      */
     public void forget(int group) {
         lock.lock();

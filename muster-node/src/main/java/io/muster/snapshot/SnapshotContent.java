@@ -1,11 +1,11 @@
 package io.muster.snapshot;
 
 /**
- * What the bytes of a snapshot are known by. Two nodes whose snapshots of the same entry agree in it hold the same
- * bytes, so that a download can go on from another node.
+ * The length and checksum that identify a snapshot's bytes. If they match for two nodes' snapshots of the same entry,
+ * the bytes are the same, so a download can resume from either node.
  *
- * @param bytes how many
- * @param checksum CRC32C of all of them
+ * @param bytes the length in bytes
+ * @param checksum the CRC32C of all bytes
  */
 public record SnapshotContent(long bytes, int checksum) {
     /** Checks that the length is not negative. */

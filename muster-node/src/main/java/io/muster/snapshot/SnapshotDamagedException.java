@@ -1,25 +1,25 @@
 package io.muster.snapshot;
 
 /**
- * A snapshot file does not hold what was written to it, or a snapshot did not arrive as it was sent. Nothing of the
- * damaged part was handed out, and nothing was changed.
+ * Thrown when a stored or received snapshot differs from what was written or sent. No damaged bytes were returned, and
+ * nothing was changed.
  */
 public final class SnapshotDamagedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Name of the file below the data directory. */
+    /** The file name, relative to the data directory. */
     private final String file;
-    /** Where in the file. */
+    /** The offset in the file. */
     private final long offset;
-    /** What was found there. */
+    /** A description of the damage. */
     private final String what;
 
     /**
-     * Names the place.
+     * Creates an exception for damage at the given position.
      *
-     * @param file name of the file below the data directory
-     * @param offset where in the file
-     * @param what what was found
+     * @param file the file name, relative to the data directory
+     * @param offset the offset in the file
+     * @param what a description of the damage
      */
     public SnapshotDamagedException(String file, long offset, String what) {
         super(file + " at offset " + offset + ": " + what);
@@ -28,29 +28,17 @@ public final class SnapshotDamagedException extends RuntimeException {
         this.what = what;
     }
 
-    /**
-     * Where the damage is.
-     *
-     * @return name of the file below the data directory
-     */
+    /** {@return the name of the damaged file, relative to the data directory} */
     public String file() {
         return file;
     }
 
-    /**
-     * Where the damage is.
-     *
-     * @return offset in the file
-     */
+    /** {@return the offset of the damage in the file} */
     public long offset() {
         return offset;
     }
 
-    /**
-     * What was found.
-     *
-     * @return in words, without the place
-     */
+    /** {@return a description of the damage, without its position} */
     public String what() {
         return what;
     }

@@ -5,13 +5,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what to ask another node for, and puts the answers in order. Knows no clock, no file and no connection: it is
- * told the time and the pieces, and asks and hands out when it is called. So every order of events can be tried.
+ * The sliding-window protocol for downloading a snapshot: decides which chunks to request and reorders the responses.
+ * It has no clock, file or connection; the caller supplies the time and the chunks, so tests can try every order of
+ * events.
  *
- * <p>At most a window of pieces is on its way or waits here for one before it. The next question leaves when the pace
- * allows it. When nothing at all has come for a while, everything that is missing is asked for again: all pieces come
- * over one connection, so as long as any arrive, those behind them are not lost. What comes twice, or was never asked
- * for, is ignored.
+ * <p>At most one window of chunks is in flight or buffered, and requests are rate limited. If nothing arrives for a
+ * while, all missing chunks are requested again. All chunks use one connection, so while any arrive, later ones are not
+ * lost. Duplicate and unrequested chunks are ignored.
  *
  * <pre>
  *   0            taken                              asked                     bytes
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotDownload {
     /**
-     * How fast it goes.
+     * The flow-control settings of a download.
      *
-     * @param pieceBytes length of all pieces but the last
-     * @param window how many may be on their way
-     * @param bytesPerSecond what is asked for in a second, on average
-     * @param patienceNanos silence after which pieces count as lost; longer than a piece may take
+     * @param pieceBytes the length of every chunk except the last
+     * @param window the maximum number of chunks in flight
+     * @param bytesPerSecond the average request rate
+     * @param patienceNanos the silence after which chunks count as lost; longer than a chunk may take
      */
     public record Pace(int pieceBytes, int window, long bytesPerSecond, long patienceNanos) {
         /** Pieces of 1 MiB, 4 on their way, 64 MiB a second, asked for again after 5 s of silence. */
@@ -35,8 +35,9 @@ public final class SnapshotDownload {
         /** Checks that it goes at all. */
         public Pace {
             if (pieceBytes < 1 || window < 1 || bytesPerSecond < 1 || patienceNanos < 1) {
-                throw new IllegalArgumentException("a download needs pieces of at least a byte, a window, a rate and"
-                        + " patience: " + pieceBytes + ", " + window + ", " + bytesPerSecond + ", " + patienceNanos);
+                throw new IllegalArgumentException(
+                        "chunk size, window, rate and timeout of a download must be positive: " + pieceBytes + ", "
+                                + window + ", " + bytesPerSecond + ", " + patienceNanos);
             }
         }
 
@@ -61,10 +62,10 @@ public final class SnapshotDownload {
     }
 
     /**
-     * A question that is to be sent.
+     * A chunk request to send.
      *
-     * @param offset where the piece begins
-     * @param bytes how long it is
+     * @param offset the offset of the chunk
+     * @param bytes the length of the chunk
      */
     public record Ask(long offset, int bytes) {}
 

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a snapshot into a file. Forces what it has written every few chunks, so that no force takes long and the log,
- * which shares the disk, never waits behind gigabytes.
+ * Writes a snapshot to a file. It fsyncs every few chunks, so that the log, which shares the disk, never waits behind
+ * gigabytes of data.
  */
 final class SnapshotFileWriter extends SnapshotWriter {
     private static final int CHUNKS_PER_FORCE = 8;
@@ -45,7 +45,7 @@ final class SnapshotFileWriter extends SnapshotWriter {
     boolean resume() {
         boolean continues = continues();
         if (continues) {
-            // like the chunks, the header may stand in pages that a failed force has left clean (F6)
+            // like the chunks, the header may stand in pages that a failed force has left clean
             begin();
         }
         return continues;

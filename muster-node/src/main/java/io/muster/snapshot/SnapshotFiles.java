@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots as files of a data directory. Names are made of numbers alone:
+ * The standard {@link SnapshotStore}, which keeps snapshots as files in the data directory. Names contain only numbers:
  *
  * <pre>
  * snap/GROUP-INDEX-TERM.snap                 a snapshot: content, name and directory were forced
@@ -70,7 +70,7 @@ final class SnapshotFiles implements SnapshotStore {
             }
             return store;
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(DIRECTORY, 0, "cannot put the directory of snapshots in order", e);
+            throw new LogFailedException(DIRECTORY, 0, "cannot clean up the snapshot directory", e);
         }
     }
 
@@ -112,7 +112,8 @@ final class SnapshotFiles implements SnapshotStore {
                 device.delete(marker);
             }
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(marker, 0, "cannot check the snapshots of the group that is marked here", e);
+            throw new LogFailedException(
+                    marker, 0, "cannot check the snapshots of the group that this file marks as damaged", e);
         }
     }
 
@@ -170,7 +171,8 @@ final class SnapshotFiles implements SnapshotStore {
         long room = device.room(DIRECTORY);
         if (room < expected.bytes()) {
             // not begun at all: what fills the disk stops the log as well
-            String text = name + ": no room, it takes " + expected.bytes() + " bytes and " + room + " are left";
+            String text = name + ": not enough space, the snapshot needs " + expected.bytes() + " bytes and " + room
+                    + " are left";
             throw new NoSpaceException(text, new IOException("no space left"));
         }
         SnapshotWriter writer = create(name, group, mark, expected);
@@ -249,7 +251,7 @@ final class SnapshotFiles implements SnapshotStore {
                     held.name(),
                     0,
                     "snapshot of cluster " + header.clusterId() + ", this node belongs to " + clusterId
-                            + ": take the file away",
+                            + ": move the file away",
                     null);
         }
         if (header.group() != held.group() || !header.mark().last().equals(held.last())) {
@@ -298,7 +300,7 @@ final class SnapshotFiles implements SnapshotStore {
             }
             return true;
         } catch (UncheckedIOException e) {
-            String text = "MUSTER-0202 an old snapshot takes space until the next one is taken, or the next start: ";
+            String text = "MUSTER-0202 cannot delete an old snapshot, will retry at the next snapshot or start: ";
             LOG.log(Level.WARNING, text + e.getMessage());
             return false;
         }

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * What a snapshot file says about itself, and where in it everything stands.
+ * The header and layout of a snapshot file.
  *
  * <pre>
  * 0        64        H = 64 + membersBytes                                     size - 24      size
@@ -28,9 +28,9 @@ import java.util.zip.CRC32C;
  * 32  4  group
  * </pre>
  *
- * Every chunk has {@code chunkBytes}, but for the last, which may have fewer. Its {@code crc} is the CRC32C of the
- * header's crc, of the number of the chunk (8 bytes, from 0) and of its bytes: so a chunk of another snapshot, or of
- * another place in this one, is as wrong as a flipped bit.
+ * <p>Every chunk except the last has {@code chunkBytes} bytes. A chunk's {@code crc} is the CRC32C of the header's crc,
+ * the chunk number (8 bytes, from 0) and its content, so a misplaced chunk or one from another snapshot is detected
+ * like a flipped bit.
  */
 record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes) {
     /** Bytes of the checksum before each chunk. */
@@ -106,7 +106,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 && last.index() > 0
                 && last.term() > 0;
         if (!plausible) {
-            throw new SnapshotDamagedException(name, 0, "a header that this version never wrote");
+            throw new SnapshotDamagedException(name, 0, "the header is invalid for this version");
         }
         byte[] members = new byte[membersBytes];
         file.read(FIXED, ByteBuffer.wrap(members));
@@ -153,7 +153,8 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         // no chunk is there whose reader would notice a wrong checksum of nothing
         boolean fits = bytes >= 0 && bytes <= at && trailerAt(bytes) == at && (bytes > 0 || trailer.getInt(12) == 0);
         if (!intact || !fits) {
-            throw new SnapshotDamagedException(name, Math.max(0, at), "the trailer is damaged, or the file was cut");
+            throw new SnapshotDamagedException(
+                    name, Math.max(0, at), "the trailer is damaged, or the file is truncated");
         }
         return new SnapshotContent(bytes, trailer.getInt(12));
     }

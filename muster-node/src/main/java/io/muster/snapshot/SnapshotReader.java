@@ -7,12 +7,12 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * The content of a snapshot. Each chunk is checked before a byte of it is handed out, so whoever reads up to the end
- * has read what was written. The snapshot stays where it is until this is closed. Holds one chunk in memory. Belongs to
- * one thread at a time.
+ * A stream over the content of a snapshot. Each chunk is verified before any of its bytes is returned, so a caller that
+ * reaches the end has read exactly what was written. The snapshot is not deleted until the reader is closed. A reader
+ * buffers one chunk and is used by one thread at a time.
  *
- * <p>Reading throws {@link SnapshotDamagedException} for damage, which the store remembers, and {@link
- * java.io.UncheckedIOException} if the disk refuses.
+ * <p>Reads throw {@link SnapshotDamagedException} on damage, which the store records, and
+ * {@link java.io.UncheckedIOException} on an I/O error.
  */
 public abstract class SnapshotReader extends InputStream {
     private final SnapshotMark mark;
@@ -31,12 +31,12 @@ public abstract class SnapshotReader extends InputStream {
     private boolean closed;
 
     /**
-     * Has read nothing yet.
+     * Creates a reader positioned at the start.
      *
-     * @param mark what the snapshot stands for
-     * @param content what was given to {@link SnapshotWriter#publish}
-     * @param seal as its writer had it
-     * @param chunkBytes as its writer had it
+     * @param mark the snapshot's last entry and members
+     * @param content the value passed to {@link SnapshotWriter#publish}
+     * @param seal the checksum seed that the writer used
+     * @param chunkBytes the chunk size that the writer used
      */
     protected SnapshotReader(SnapshotMark mark, SnapshotContent content, int seal, int chunkBytes) {
         this.mark = mark;
@@ -46,49 +46,41 @@ public abstract class SnapshotReader extends InputStream {
     }
 
     /**
-     * Reads what {@link SnapshotWriter#put} has stored.
+     * Reads a chunk stored by {@link SnapshotWriter#put}.
      *
-     * @param number of the chunk
-     * @param target to be filled with it, checksum first; left as it is if there is no such chunk
+     * @param number the chunk number
+     * @param target receives the checksum and the content; unchanged if there is no such chunk
      */
     protected abstract void get(long number, ByteBuffer target);
 
     /**
-     * A chunk is not what was stored. The store remembers it, so that nobody reads this snapshot again.
+     * Reports a damaged chunk. The store must record the damage, so that the snapshot is not read again.
      *
-     * @param number of the chunk
-     * @param what what was found
-     * @return to be thrown
+     * @param number the chunk number
+     * @param what a description of the damage
+     * @return the exception to throw
      */
     protected abstract SnapshotDamagedException damaged(long number, String what);
 
-    /** Nobody reads any more, and the snapshot may go if there is a newer one. Called once. */
+    /** Releases the snapshot, which may then be deleted if there is a newer one. Called once. */
     protected abstract void end();
 
-    /**
-     * What the snapshot stands for.
-     *
-     * @return last entry and members
-     */
+    /** {@return the snapshot's last entry and members} */
     public final SnapshotMark snapshot() {
         return mark;
     }
 
-    /**
-     * What its bytes are known by.
-     *
-     * @return length and checksum
-     */
+    /** {@return the length and checksum of the content} */
     public final SnapshotContent content() {
         return content;
     }
 
     /**
-     * Reads from anywhere; what is read afterwards follows it.
+     * Reads a range of the content. Later reads continue after it.
      *
      * @param offset first byte, not negative
-     * @param length how many
-     * @return the bytes; fewer where the content ends, none behind its end
+     * @param length the number of bytes to read
+     * @return the bytes; fewer at the end of the content, and none beyond it
      */
     public final byte[] piece(long offset, int length) {
         position = Math.min(offset, content.bytes());
@@ -152,7 +144,7 @@ public abstract class SnapshotReader extends InputStream {
             boolean all = number * chunkBytes + length == content.bytes();
             if (all && (int) checksum.getValue() != content.checksum()) {
                 loaded = -1;
-                throw damaged(number, "the chunks are intact, but not those of one snapshot");
+                throw damaged(number, "the chunks are intact, but do not belong to one snapshot");
             }
         }
     }

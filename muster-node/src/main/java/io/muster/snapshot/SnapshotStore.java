@@ -10,35 +10,35 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The snapshots of a node, one for each group: the newest that is durable, and older ones only as long as somebody
- * reads them. What stands in them is none of its business.
+ * The storage for a node's snapshots. It keeps the newest durable snapshot of each group, and older ones only while
+ * they are being read. Their content is opaque to the store.
  *
- * <p>The node lets go of the beginning of a log only after {@link SnapshotWriter#commit} has returned. From then on a
- * snapshot is all that is left of it: it must outlive the process and a power loss.
+ * <p>The node compacts its log only after {@link SnapshotWriter#commit} returns. The snapshot is then the only copy of
+ * that data, so it must survive a crash and a power failure.
  *
- * <p>Safe for any number of threads. {@link #marks}, {@link #damage} and {@link #groups} answer from memory, since the
- * loop asks them; all else may wait for the disk. If the disk refuses, each method throws an
- * {@link java.io.UncheckedIOException}. A {@link io.muster.log.NoSpaceException} says that nothing is broken, and the
- * same is tried again later; after any other one the node takes no part any more until its next start.
+ * <p>Implementations must be thread-safe. {@link #marks}, {@link #damage} and {@link #groups} must answer from memory,
+ * because the event loop calls them; other methods may block on the disk. Any method throws
+ * {@link java.io.UncheckedIOException} on an I/O error. After a {@link io.muster.log.NoSpaceException}, the node
+ * retries later; after any other, it stops participating until it is restarted.
  *
- * <p>Whoever writes one finds most of it done: {@link HeldSnapshots} knows which snapshots there are, who reads them
- * and when one may go; {@link SnapshotWriter} and {@link SnapshotReader} make chunks with checksums.
- * {@code io.muster.testing.storage.SnapshotStoreContract} tests the rest.
+ * <p>To implement a store, use {@link HeldSnapshots} to track snapshots and readers, and extend {@link SnapshotWriter}
+ * and {@link SnapshotReader}, which handle chunks and checksums.
+ * {@code io.muster.testing.storage.SnapshotStoreContract} tests an implementation.
  */
 public interface SnapshotStore extends AutoCloseable {
-    /** Content of a chunk, and the most that one may have: 1 MiB. */
+    /** The standard and maximum content size of a chunk: 1 MiB. */
     int CHUNK_BYTES_MAX = 1 << 20;
 
     /**
-     * Opens the snapshots that are files of a data directory. Deletes what was not finished, and checks beginning and
-     * end of each snapshot. The chunks between are checked when they are read.
+     * Opens the standard file-based store of a data directory. Deletes unfinished snapshots and verifies the header and
+     * trailer of the others. Chunks are verified when they are read.
      *
-     * <p>What is damaged is neither deleted nor hidden: see {@link #damage}. Two snapshots of a group are there after a
-     * crash between the end of the new one and that of the old one; both stay until the next.
+     * <p>Damaged snapshots are neither deleted nor hidden; see {@link #damage}. A crash between committing a snapshot
+     * and deleting its predecessor leaves both, until the next snapshot.
      *
      * @param device the data directory
      * @param clusterId cluster that this node belongs to
-     * @param chunkBytes content of a chunk of new snapshots, at most {@link #CHUNK_BYTES_MAX}
+     * @param chunkBytes the chunk size for new snapshots, at most {@link #CHUNK_BYTES_MAX}
      * @return the store
      * @throws LogFailedException if a snapshot is of another cluster or written by a newer version
      */
@@ -47,71 +47,67 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * The snapshots of a group that are not known to be damaged.
+     * {@return the marks of a group's snapshots that are not known to be damaged, newest first}
      *
-     * @param group its id
-     * @return newest first; empty if there is none
+     * @param group the group id
      */
     List<SnapshotMark> marks(int group);
 
     /**
-     * What is wrong with the newest snapshot of a group. An older one from {@link #marks} may stand in for it only if
-     * the log still holds every entry behind that: whoever starts a replica has to compare the two.
+     * Returns the damage of a group's newest snapshot. An older snapshot from {@link #marks} can replace it only if the
+     * log still has every later entry; the caller must check this before starting a replica.
      *
-     * @param group its id
-     * @return empty if nothing is known to be wrong with it, or there is none
+     * @param group the group id
+     * @return the damage; empty if none is known or there is no snapshot
      */
     Optional<SnapshotDamagedException> damage(int group);
 
-    /**
-     * Groups of which there is a snapshot, damaged or not.
-     *
-     * @return their ids, a copy
-     */
+    /** {@return a copy of the ids of the groups that have a snapshot, damaged or not} */
     Set<Integer> groups();
 
     /**
-     * Reads the snapshots of a group to their ends. What is damaged is known from then on, and {@link #marks} leaves it
-     * out.
+     * Verifies a group's snapshots by reading them completely. Damaged ones are recorded and omitted from
+     * {@link #marks}.
      *
-     * @param group its id
-     * @return where each damaged one is damaged first
+     * @param group the group id
+     * @return the first damage in each damaged snapshot
      */
     List<SnapshotDamagedException> check(int group);
 
     /**
-     * Begins a snapshot of this node's own state.
+     * Starts writing a snapshot of this node's own state.
      *
-     * @param group its id
-     * @param mark what the snapshot stands for
-     * @return takes the bytes; must be committed or closed
+     * @param group the group id
+     * @param mark the last entry and members of the snapshot
+     * @return a writer, which must be committed or closed
      */
     SnapshotWriter write(int group, SnapshotMark mark);
 
     /**
-     * Begins a snapshot that another node sends. What an earlier download has left for this group goes.
+     * Starts receiving a snapshot from another node. Deletes any earlier partial download for the group.
      *
-     * @param group its id
-     * @param mark what the snapshot stands for
-     * @param expected what the other node says about its bytes
-     * @return takes the bytes in their order; must be committed or closed
-     * @throws io.muster.log.NoSpaceException if there is no room for them; nothing was begun then
+     * @param group the group id
+     * @param mark the last entry and members of the snapshot
+     * @param expected the length and checksum that the sender announced
+     * @return a writer for the bytes in order, which must be committed or closed
+     * @throws io.muster.log.NoSpaceException if there is not enough space; nothing was started
      */
     SnapshotWriter receive(int group, SnapshotMark mark, SnapshotContent expected);
 
     /**
-     * Goes on with a download that a lost connection or the end of the process has broken off.
+     * Resumes a download that a lost connection or a restart interrupted.
      *
-     * @param group its id
-     * @param mark what the snapshot stands for
-     * @return first to be {@linkplain SnapshotWriter#recover() recovered}; empty if there is nothing of this snapshot
+     * @param group the group id
+     * @param mark the last entry and members of the snapshot
+     * @return a writer, which must first be {@linkplain SnapshotWriter#recover() recovered}; empty if no part of this
+     *     snapshot is stored
      */
     Optional<SnapshotWriter> resume(int group, SnapshotMark mark);
 
     /**
-     * Opens a snapshot, which then stays until the reader is closed.
+     * Opens a snapshot, which is not deleted until the reader is closed.
      *
-     * @param group its id
+     * @param group the group id
      * @param last last entry that the snapshot covers
      * @return its content; empty if there is no such snapshot, or it is known to be damaged
      * @throws SnapshotDamagedException if it turns out to be damaged now
@@ -119,16 +115,15 @@ public interface SnapshotStore extends AutoCloseable {
     Optional<SnapshotReader> read(int group, EntryId last);
 
     /**
-     * Deletes all snapshots of a group that is no more, and what has come of one. Whoever reads one of them may do so
-     * to its end.
+     * Deletes all snapshots and partial downloads of a deleted group. Open readers can still read to the end.
      *
-     * @param group its id; nobody may write a snapshot of it meanwhile or later
+     * @param group the group id; no snapshot of it may be written during or after this call
      */
     void forget(int group);
 
     /**
-     * Lets go of files and connections. Called once all writers and readers are closed; what was committed is durable
-     * already. Closing twice does nothing.
+     * Releases files and connections. Called after all writers and readers are closed; committed snapshots are already
+     * durable. Further calls have no effect.
      */
     @Override
     void close();

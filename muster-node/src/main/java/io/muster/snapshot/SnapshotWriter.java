@@ -10,13 +10,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot in the making: bytes go in, {@link #commit} makes a snapshot of them. Holds one chunk in memory. Throws
- * {@link java.io.UncheckedIOException} if the disk refuses; it is of no more use then. Belongs to one thread at a time.
+ * A stream that writes a snapshot, which takes effect on {@link #commit}. A writer buffers one chunk and is used by one
+ * thread at a time. On an I/O error it throws {@link java.io.UncheckedIOException} and becomes unusable.
  *
- * <p>Closed without a commit, the snapshot of this node's own state leaves nothing behind. One that another node sends
- * stays, as far as it is written, and {@link SnapshotStore#resume} goes on with it, also after a restart.
+ * <p>Closing without a commit discards a snapshot of this node's own state. A partial download is kept, and
+ * {@link SnapshotStore#resume} continues it, even after a restart.
  *
- * <p>A store says where the chunks go. It is given each with its checksum in front, and gives it back as it was.
+ * <p>A subclass stores the chunks. It receives each with its checksum as a prefix and must return it unchanged.
  */
 public abstract class SnapshotWriter extends OutputStream {
     private static final int FIRST_BYTES = 8 << 10;
@@ -39,12 +39,12 @@ public abstract class SnapshotWriter extends OutputStream {
     private @Nullable UncheckedIOException refused;
 
     /**
-     * Has written nothing yet.
+     * Creates an empty writer.
      *
-     * @param name what the snapshot is called in messages
-     * @param seal goes into each checksum, so that a chunk of another snapshot is as wrong as a flipped bit
-     * @param chunkBytes content of a chunk; only the last one has less
-     * @param expected what another node sends; null for the state of this one
+     * @param name the name of the snapshot in messages
+     * @param seal a seed included in each checksum, so that a chunk of another snapshot is detected
+     * @param chunkBytes the content size of every chunk except the last
+     * @param expected the content announced by the sender, or null for this node's own state
      */
     protected SnapshotWriter(String name, int seal, int chunkBytes, @Nullable SnapshotContent expected) {
         this.name = name;
@@ -55,48 +55,43 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * Stores a chunk, in the place of any of that number.
+     * Stores a chunk, replacing any with the same number.
      *
-     * @param number 0 for the first one, then one after the other
-     * @param sealed its checksum and its content; its bytes are used again afterwards
+     * @param number the chunk number, consecutive from 0
+     * @param sealed the checksum and content; the buffer is reused after this call
      */
     protected abstract void put(long number, ByteBuffer sealed);
 
     /**
-     * Reads back what an earlier download has put.
+     * Reads a chunk stored by an earlier download.
      *
-     * @param number of the chunk
-     * @param target to be filled with it, checksum first; left as it is if there is no such chunk
+     * @param number the chunk number
+     * @param target receives the checksum and the content; unchanged if there is no such chunk
      */
     protected abstract void get(long number, ByteBuffer target);
 
     /**
-     * Makes a snapshot of the chunks: all or nothing, and durable when this returns.
+     * Publishes the chunks as a snapshot, atomically. It must be durable when this method returns.
      *
-     * @param content what they are known by
+     * @param content the length and checksum of the content
      */
     protected abstract void publish(SnapshotContent content);
 
     /**
-     * Nothing more comes, and there was no {@link #publish}, or it failed.
+     * Ends a snapshot for which {@link #publish} was not called or failed.
      *
-     * @param keep whether a later download may go on with what is here; else it is deleted
+     * @param keep true to keep the chunks for a later download, false to delete them
      */
     protected abstract void end(boolean keep);
 
-    /**
-     * How much was written.
-     *
-     * @return bytes of content
-     */
+    /** {@return the number of content bytes written} */
     public final long length() {
         return length;
     }
 
     /**
-     * What another node sends, as it was said when the download began.
+     * {@return the length and checksum that the sender announced when the download started}
      *
-     * @return the content that this must have in the end
      * @throws IllegalStateException if it is a snapshot of this node's own state
      */
     public final SnapshotContent expected() {
@@ -107,8 +102,8 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * Takes over one more chunk that an earlier download has left. To be called until there is none; what follows then
-     * is to be written.
+     * Recovers the next chunk of an earlier download. Call this until it returns false, and then write the remaining
+     * bytes.
      *
      * @return false if there is no further intact chunk
      */
@@ -190,9 +185,10 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * What the disk has refused. Whoever writes a state can throw the like, and wrap what came from here.
+     * Returns the I/O error that this writer encountered. Use it to identify disk errors, because the code that writes
+     * a state may wrap them or throw similar exceptions itself.
      *
-     * @return a {@link NoSpaceException} only if that was all; null if nothing was refused
+     * @return the error, or null if there was none; a {@link NoSpaceException} only if that was the only error
      */
     public final @Nullable UncheckedIOException refusal() {
         return refused;
@@ -205,9 +201,11 @@ public abstract class SnapshotWriter extends OutputStream {
     }
 
     /**
-     * Makes a snapshot of what was written: durable, and under its name, before this returns. The ones before it go.
+     * Publishes the written bytes as a snapshot, which is durable under its name when this method returns. Older
+     * snapshots are deleted.
      *
-     * @throws SnapshotDamagedException if another node sent something else than it had said; it must be sent anew
+     * @throws SnapshotDamagedException if the received content differs from what was announced; it must be fetched
+     *     again
      */
     public final void commit() {
         demandOpen();
@@ -219,13 +217,13 @@ public abstract class SnapshotWriter extends OutputStream {
         if (expected != null && !expected.equals(content)) {
             close();
             throw new SnapshotDamagedException(
-                    name, 0, "received " + content + ", announced were " + expected + "; it is fetched anew");
+                    name, 0, "received " + content + ", but expected " + expected + "; it will be fetched again");
         }
         onDisk(() -> publish(content));
         closed = true;
     }
 
-    /** Gives up: what was written is deleted, also what could be resumed. */
+    /** Aborts the snapshot and deletes everything written, including resumable data. */
     public final void abort() {
         sound = false;
         close();

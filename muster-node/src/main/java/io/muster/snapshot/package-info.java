@@ -1,18 +1,21 @@
 /**
- * Where snapshots are kept, and how one travels between nodes.
+ * Snapshot storage and the download protocol.
  *
- * <p>{@link io.muster.snapshot.SnapshotStore} is the port: bytes go in and the same bytes come out, or an exception
- * that names the place. {@code SnapshotFiles} keeps them in the directory {@code snap}: a snapshot is written under a
- * temporary name, forced, named, and counts once the directory was forced; only then the one before it goes.
- * {@link io.muster.snapshot.SnapshotDownload} decides what to ask another node for, and when.
+ * <p>A {@link io.muster.snapshot.SnapshotStore} returns exactly the bytes that were written, or throws an exception
+ * that locates the damage. {@code SnapshotFiles} stores them in the directory {@code snap}: a snapshot is written under
+ * a temporary name, fsynced and renamed, and is valid once the directory is fsynced. Only then is its predecessor
+ * deleted. {@code SnapshotDownload} decides which chunks to request from a peer, and when.
  *
- * <p><b>Thread.</b> A store is safe for any number of threads, and blocks on the disk: the loop may only ask what is
- * held. A writer, a reader and a download each belong to one thread at a time; there is none in here.
+ * <p><b>Threads.</b> A store is thread-safe and blocks on the disk, so the event loop may only ask which snapshots
+ * exist. A writer, reader or download is used by one thread at a time. The package starts no threads.
  *
- * <p><b>Format.</b> {@code SnapshotHeader} draws it; the book's page {@code file-format.md} explains it.
+ * <p><b>Format.</b> {@code SnapshotHeader} and the page {@code file-format.md} document it. Files are accessed through
+ * {@link io.muster.log.LogDevice}, so the simulator can run this code on a disk that loses and tears writes.
  *
- * <p>May import the core, the record format, duties and the log, whose {@link io.muster.log.LogDevice} it shares, so
- * that the simulator runs this code on a disk that loses and tears writes.
+ * <p>This package is internal, except for these types, which are public API: {@link io.muster.snapshot.SnapshotStore},
+ * {@link io.muster.snapshot.SnapshotReader}, {@link io.muster.snapshot.SnapshotWriter},
+ * {@link io.muster.snapshot.SnapshotContent}, {@link io.muster.snapshot.SnapshotDamagedException} and
+ * {@link io.muster.snapshot.HeldSnapshots}.
  */
 @NullMarked
 package io.muster.snapshot;

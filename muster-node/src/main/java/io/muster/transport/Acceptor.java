@@ -12,7 +12,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
 
-/** The listening socket: takes connections within the caps, a bounded number per turn, and never waits. */
+/**
+ * Accepts connections on the listening socket without blocking, within the connection limits and a bounded number per
+ * poll.
+ */
 final class Acceptor implements Ready {
     private static final int PER_TURN = 32;
     private static final int BACKLOG = 256;
@@ -35,7 +38,7 @@ final class Acceptor implements Ready {
         this.key = channel.register(selector, SelectionKey.OP_ACCEPT, this);
     }
 
-    /** Binds at once, so that a port in use is found at start (regression M-b16). */
+    /** Binds at once, so that a port in use is found at start. */
     static ServerSocketChannel bind(String host, int port) {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open();
@@ -113,9 +116,9 @@ final class Acceptor implements Ready {
         if (table.strangersFrom(address) >= bounds.greetingPerAddress()) {
             end(
                     table.oldestStranger(address),
-                    "at most " + bounds.greetingPerAddress() + " before their handshake from one address");
+                    "at most " + bounds.greetingPerAddress() + " pending handshakes per address");
         } else if (table.strangers() >= bounds.greeting()) {
-            end(table.oldestStranger(null), "at most " + bounds.greeting() + " before their handshake");
+            end(table.oldestStranger(null), "at most " + bounds.greeting() + " pending handshakes");
         }
     }
 

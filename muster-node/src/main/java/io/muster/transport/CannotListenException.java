@@ -3,8 +3,8 @@ package io.muster.transport;
 import java.io.IOException;
 
 /**
- * MUSTER-0390: the node cannot listen on its address, so it does not start. Nothing was sent or received; free the port
- * or change {@code muster.node.port} and start again.
+ * Thrown when the node cannot bind its cluster port and therefore does not start (MUSTER-0390). Nothing was sent or
+ * received. Free the port or change {@code muster.node.port}, and restart.
  */
 public final class CannotListenException extends RuntimeException {
     private static final long serialVersionUID = 1L;

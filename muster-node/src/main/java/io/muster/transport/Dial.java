@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection that this node has to make and to keep: where to, how often it failed, and when to try again. Outlives
- * the links that it leads to.
+ * The state of one outbound connection that this node maintains: its target, failure count and next retry time. It
+ * outlives the individual links.
  */
 final class Dial {
     private final int lane;

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the connections that this node has to make: look-up, connect, and a jittered pause after each failure. */
+/** Opens outbound connections: resolves the host, connects, and backs off with jitter after each failure. */
 final class Dialler {
     /** After a refused connect the host is there and only the process is missing: it is asked again sooner. */
     private static final int SOONER = 4;
@@ -47,7 +47,7 @@ final class Dialler {
     }
 
     /**
-     * How names are looked up.
+     * The host name resolver and its completion callback.
      *
      * @param resolver may block
      * @param whenResolved called from another thread with every answer

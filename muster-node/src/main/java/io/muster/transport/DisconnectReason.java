@@ -3,67 +3,66 @@ package io.muster.transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a connection ended or never came to be. Every one has a counter in {@link TransportStats} and a code that
- * stands in the log as {@code MUSTER-nnnn} and, if the other side closed it with a goodbye, on the wire. Codes are
- * never reused.
+ * The reason why a connection ended or could not be established. Each has a counter in {@link TransportStats} and a
+ * code, which is logged as {@code MUSTER-nnnn} and sent to the peer in a goodbye frame. Codes are never reused.
  *
- * <p>Two more codes appear in the log without ending a connection: MUSTER-0340, the timing or the limits of two members
- * differ; MUSTER-0341, no more connections can be accepted for a moment.
+ * <p>Two related codes are logged without ending a connection: MUSTER-0340 (two members have different timing or
+ * limits) and MUSTER-0341 (connections temporarily cannot be accepted).
  */
 public enum DisconnectReason {
-    /** MUSTER-0300: the other side closed it without a word, as the kernel of a dead process does. */
+    /** MUSTER-0300: the peer closed the connection without a goodbye, as happens when its process dies. */
     CLOSED_BY_PEER(300, true),
-    /** MUSTER-0301: reset, or broken while writing. */
+    /** MUSTER-0301: the connection was reset, or a write failed. */
     RESET(301, true),
-    /** MUSTER-0302: nothing, or a large frame not in time: the peer hangs, or the path is dead. */
+    /** MUSTER-0302: nothing arrived in time, or a large frame stalled. The peer hangs or the network path is down. */
     IDLE(302, true),
-    /** MUSTER-0303: a newer connection of the same peer and lane took its place; after a restart, for instance. */
+    /** MUSTER-0303: a newer connection for the same peer and lane replaced it, for example after a restart. */
     REPLACED(303, false),
-    /** MUSTER-0304: a node said that it stops. */
+    /** MUSTER-0304: a node is shutting down. */
     STOPPING(304, true),
-    /** MUSTER-0305: the address book does not list the peer any more. */
+    /** MUSTER-0305: the peer is no longer in the address book. */
     REMOVED(305, false),
-    /** MUSTER-0306: nobody listens there, or there is no route. */
+    /** MUSTER-0306: nothing listens at the address, or there is no route. */
     UNREACHABLE(306, true),
-    /** MUSTER-0307: no answer to the connect in time. */
+    /** MUSTER-0307: the connection attempt timed out. */
     CONNECT_TIMEOUT(307, true),
     /** MUSTER-0308: the host name has no address, or the resolver did not answer in time. */
     UNRESOLVED(308, true),
-    /** MUSTER-0309: a probe of an unnamed address got its answer. */
+    /** MUSTER-0309: the probe of an address without a node id has completed. */
     IDENTIFIED(309, false),
-    /** MUSTER-0310: connected, but no complete handshake in time (half-open, slowloris). */
+    /** MUSTER-0310: the handshake did not complete in time (half-open connection, slowloris). */
     HANDSHAKE_TIMEOUT(310, false),
-    /** MUSTER-0311: the first bytes are not those of Muster: a port scan, HTTP, TLS where none is expected. */
+    /** MUSTER-0311: the first bytes are not Muster's protocol, for example a port scan, HTTP or TLS. */
     BAD_MAGIC(311, false),
-    /** MUSTER-0312: the handshake cannot be read, or is not one that this side may get. */
+    /** MUSTER-0312: the handshake is malformed or unexpected. */
     BAD_HELLO(312, false),
-    /** MUSTER-0313: no wire version that both speak. Upgrade the older node. */
+    /** MUSTER-0313: the nodes have no wire version in common. Upgrade the older node. */
     NO_COMMON_VERSION(313, false),
-    /** MUSTER-0314: another {@code muster.cluster.name} or cluster id. */
+    /** MUSTER-0314: the peer has a different {@code muster.cluster.name} or cluster id. */
     WRONG_CLUSTER(314, false),
-    /** MUSTER-0315: a node that the address book does not list. */
+    /** MUSTER-0315: the peer is not in the address book. */
     UNKNOWN_MEMBER(315, false),
-    /** MUSTER-0316: another node than expected answers at this address. */
+    /** MUSTER-0316: an unexpected node answers at this address. */
     WRONG_NODE(316, false),
     /** MUSTER-0317: another process uses the id of this node, or two processes use the id of a peer. */
     DUPLICATE_ID(317, false),
     /** MUSTER-0318: the replicated commands of the two nodes differ. */
     WRONG_SCHEMA(318, false),
-    /** MUSTER-0319: too many connections in all, before their handshake, or from one address. */
+    /** MUSTER-0319: too many connections in total, in the handshake, or from one address. */
     TOO_MANY(319, false),
     /** MUSTER-0320: the node with the larger key dialled; only the one with the smaller key may. */
     WRONG_DIRECTION(320, false),
-    /** MUSTER-0321: the member comes with another data directory than before, and must be taken in again. */
+    /** MUSTER-0321: the member has a different data directory than before and must be readmitted. */
     OTHER_DATA(321, false),
-    /** MUSTER-0322: the data directory of the member has gone back in time: a backup was put back, for instance. */
+    /** MUSTER-0322: the member's data directory was rolled back, for example by restoring a backup. */
     OLD_DATA(322, false),
-    /** MUSTER-0323: the cluster of the member was given up, and this node has made a new one of its own data. */
+    /** MUSTER-0323: the member's cluster was abandoned when this node created a new cluster from its own data. */
     GIVEN_UP(323, false),
-    /** MUSTER-0330: bytes that are no valid frame. */
+    /** MUSTER-0330: the bytes are not a valid frame. */
     BAD_FRAME(330, false),
-    /** MUSTER-0331: a frame, an entry or a text above its limit. */
+    /** MUSTER-0331: a frame, entry or text exceeds its limit. */
     TOO_LARGE(331, false),
-    /** MUSTER-0332: a term that no correct peer can have reached. */
+    /** MUSTER-0332: the term is higher than any correct peer can have reached. */
     ABSURD_TERM(332, false);
 
     private final int code;
@@ -74,29 +73,21 @@ public enum DisconnectReason {
         this.evidence = evidence;
     }
 
-    /**
-     * The number in log and goodbye.
-     *
-     * @return 300 to 339
-     */
+    /** {@return the numeric code used in logs and goodbye frames, from 300 to 339} */
     public int code() {
         return code;
     }
 
-    /**
-     * The code as it stands in the log.
-     *
-     * @return such as {@code MUSTER-0302}
-     */
+    /** {@return the code as it is logged, such as {@code MUSTER-0302}} */
     public String label() {
         return "MUSTER-0" + code;
     }
 
     /**
-     * Whether it speaks for the peer being dead, stopping or out of reach, so that a follower of it may prepare an
-     * election at once.
+     * Returns whether this reason suggests that the peer is dead, stopping or unreachable, so that its followers may
+     * prepare an election immediately.
      *
-     * @return false if the peer lives, or may live, and something else is wrong
+     * @return false if the peer is or may be alive and the problem is something else
      */
     public boolean evidence() {
         return evidence;

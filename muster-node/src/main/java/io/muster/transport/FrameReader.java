@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of one connection into frames. Frames that fit in the connection's buffer are read where they lie; a
- * larger one gets a buffer of its own, but only after its header has been checked and memory for it was granted.
+ * Splits the byte stream of one connection into frames. A frame that fits in the connection's buffer is read in place.
+ * A larger one gets its own buffer once its header is validated and the memory budget allows it.
  */
 final class FrameReader {
     /**
@@ -20,7 +20,7 @@ final class FrameReader {
     /** Buffer of an established connection. */
     private static final int USUAL = 64 << 10;
 
-    /** What became of a look at the first bytes. */
+    /** The result of checking the magic bytes. */
     enum Magic {
         COMPLETE,
         INCOMPLETE,

@@ -5,18 +5,18 @@ import io.muster.wire.Hello;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has to say in handshakes, and what it knows of those who come. Asked on the thread of the transport when
- * the general rules have been kept; must not wait.
+ * The node's hook into handshakes: supplies the local handshake data and accepts or rejects peers. It is called on the
+ * transport thread after {@link HandshakeRules} has passed, and must not block.
  */
 public interface HandshakePolicy {
     /** Says nothing and lets everybody in. */
     HandshakePolicy OPEN = new HandshakePolicy() {};
 
     /**
-     * Why a peer is not let in.
+     * The reason why a peer is rejected.
      *
      * @param reason for counters and for the other side
-     * @param text what is here and what is there
+     * @param text a message with the values of both sides
      */
     record Refusal(DisconnectReason reason, String text) {}
 

@@ -5,17 +5,17 @@ import io.muster.wire.WireVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may connect with whom (faults F25 and F26, parity K3 and K64). Pure: two hellos in, a verdict out. Every refusal
- * shows both sides, so that one line of one log is enough to find the mistake.
+ * The stateless rules that decide from two {@link Hello} messages whether the nodes may connect. Every rejection gives
+ * the values of both sides, so one log line is enough to find the mistake.
  */
 final class HandshakeRules {
     private HandshakeRules() {}
 
     /**
-     * Why a connection is not made.
+     * The reason why a connection is rejected.
      *
      * @param reason for counters and for the other side
-     * @param text what is here and what is there
+     * @param text a message with the values of both sides
      */
     record Refusal(DisconnectReason reason, String text) {}
 
@@ -36,7 +36,7 @@ final class HandshakeRules {
     /** What the dialling side thinks of the answer; null if it agrees. */
     static @Nullable Refusal answer(LocalNode me, Hello theirs, Dial dial) {
         if (theirs.lane() != dial.lane()) {
-            return new Refusal(DisconnectReason.BAD_HELLO, "answer for another lane");
+            return new Refusal(DisconnectReason.BAD_HELLO, "response for a different lane");
         }
         Refusal refusal = common(me, theirs);
         PeerAddress address = dial.address();
@@ -70,8 +70,8 @@ final class HandshakeRules {
         if (me.givenUp().contains(theirs.cluster())) {
             return new Refusal(
                     DisconnectReason.GIVEN_UP,
-                    "cluster " + theirs.cluster() + " of '" + theirs.nodeId() + "' was given up when '" + me.nodeId()
-                            + "' made a new one of its data: empty the data directory of '" + theirs.nodeId()
+                    "cluster " + theirs.cluster() + " of '" + theirs.nodeId() + "' was abandoned when '" + me.nodeId()
+                            + "' created a new cluster from its data: empty the data directory of '" + theirs.nodeId()
                             + "' and start it with muster.bootstrap.join=true");
         }
         if (!me.cluster().equals(theirs.cluster()) && !mayLearn) {
@@ -88,13 +88,12 @@ final class HandshakeRules {
         if (theirs.nodeId().equals(me.nodeId()) && myself && theirs.lane() != Hello.PROBE) {
             return new Refusal(
                     DisconnectReason.WRONG_NODE,
-                    "an address that should lead to another node leads '" + me.nodeId()
-                            + "' to itself; correct muster.peers");
+                    "node '" + me.nodeId() + "' reached itself at the address of another node; correct muster.peers");
         }
         if (theirs.nodeId().equals(me.nodeId()) && !myself) {
             return new Refusal(
                     DisconnectReason.DUPLICATE_ID,
-                    "two processes have muster.node.id '" + me.nodeId() + "'; give every node its own");
+                    "two processes have muster.node.id '" + me.nodeId() + "'; give every node its own id");
         }
         if (me.schema() != 0 && theirs.schema() != 0 && me.schema() != theirs.schema()) {
             return new Refusal(
@@ -106,7 +105,7 @@ final class HandshakeRules {
         return null;
     }
 
-    /** Differences that are allowed and rarely meant (parity K13); empty if there are none. */
+    /** Differences that are allowed and rarely meant; empty if there are none. */
     static String differences(TransportConfig config, Hello theirs) {
         StringBuilder text = new StringBuilder();
         LinkTiming timing = config.timing();

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From two open sockets to a lane between two members.
+ * Performs the handshake that turns an open socket into a lane between two members.
  *
  * <pre>
  *   smaller key                       larger key
@@ -91,7 +91,7 @@ final class Handshakes {
         if (dial == null) {
             table.config.door().asked(theirs);
             link.send(HelloCodec.encode(own(Hello.PROBE, "", theirs), FrameKind.HELLO_OK));
-            link.drain(DisconnectReason.IDENTIFIED, "asked by '" + theirs.nodeId() + "'");
+            link.drain(DisconnectReason.IDENTIFIED, "probed by '" + theirs.nodeId() + "'");
         } else {
             PeerAddress address = dial.address();
             dial.finished = true;
@@ -113,8 +113,8 @@ final class Handshakes {
         if (peer.isTwice(theirs.incarnation())) {
             link.refuse(
                     DisconnectReason.DUPLICATE_ID,
-                    "two processes have muster.node.id '" + theirs.nodeId() + "' and take turns at '"
-                            + table.config.node().nodeId() + "'; give every node its own");
+                    "two processes have muster.node.id '" + theirs.nodeId() + "' and alternately connect to '"
+                            + table.config.node().nodeId() + "'; give every node its own id");
             return;
         }
         HandshakePolicy.Refusal refusal = table.config.door().admit(theirs, peer.isOther(theirs.incarnation()));
@@ -149,9 +149,7 @@ final class Handshakes {
         for (Lane each : Lane.values()) {
             Link old = peer.link(each);
             if (old != null && (each == lane || anotherLife)) {
-                old.end(
-                        DisconnectReason.REPLACED,
-                        anotherLife ? "the peer has been restarted" : "the peer has made a new connection");
+                old.end(DisconnectReason.REPLACED, anotherLife ? "the peer has restarted" : "the peer has reconnected");
             }
         }
     }

@@ -3,7 +3,10 @@ package io.muster.transport;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Hello;
 
-/** The two connections of a pair of members: what is large or slow must not delay a heartbeat. Each keeps its order. */
+/**
+ * The two connections between a pair of members, which keep large or slow transfers from delaying heartbeats. Each
+ * preserves message order.
+ */
 public enum Lane {
     /** Raft messages. */
     CONTROL(Hello.CONTROL, FrameKind.Family.MESSAGE),

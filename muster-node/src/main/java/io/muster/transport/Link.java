@@ -14,8 +14,7 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One TCP connection from its connect or accept to its end: bytes, states and deadlines. What a handshake means is
- * decided elsewhere.
+ * One TCP connection, with its buffers, state and deadlines. {@link Handshakes} interprets the handshake.
  *
  * <pre>
  *   dialled --> CONNECTING --> GREETING --> UP --> CLOSED
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *                                 +--refuse--+--> DRAINING
  * </pre>
  *
- * A refused link is DRAINING until the other side has read the goodbye and closed, for a second at most: a socket
- * that is closed while bytes arrive sends a reset, which would destroy the goodbye on its way.
+ * <p>A rejected link stays DRAINING until the peer has read the goodbye and closed, for at most a second. Closing a
+ * socket while bytes arrive sends a reset, which could discard the goodbye.
  */
 final class Link implements Ready {
     private enum State {
@@ -35,7 +34,7 @@ final class Link implements Ready {
         CLOSED
     }
 
-    /** Who decides about frames and learns of the end. */
+    /** Receives a link's frames and is notified when it closes. */
     interface Events {
         /** The connection stands; the dialling side may speak. */
         void onOpen(Link link);
@@ -293,7 +292,7 @@ final class Link implements Ready {
             drained += reader.space().position();
             reader.space().clear();
             if (drained > DRAIN_BYTES_MAX) {
-                end(DisconnectReason.TOO_LARGE, "still talking after goodbye");
+                end(DisconnectReason.TOO_LARGE, "still sending after goodbye");
             }
             return;
         }
@@ -371,7 +370,7 @@ final class Link implements Ready {
 
     private static void checkPlace(FrameKind kind, boolean allowed) {
         if (!allowed) {
-            throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not allowed here now");
+            throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not allowed in this state");
         }
     }
 
@@ -404,9 +403,9 @@ final class Link implements Ready {
     /** Does what is due, and says when to look again. */
     long onTimer() {
         return switch (state) {
-            case CONNECTING -> untilDeadline(DisconnectReason.CONNECT_TIMEOUT, "no answer to the connect");
-            case GREETING -> untilDeadline(DisconnectReason.HANDSHAKE_TIMEOUT, "no complete handshake");
-            case DRAINING -> untilDeadline(DisconnectReason.HANDSHAKE_TIMEOUT, "goodbye not taken");
+            case CONNECTING -> untilDeadline(DisconnectReason.CONNECT_TIMEOUT, "connect timed out");
+            case GREETING -> untilDeadline(DisconnectReason.HANDSHAKE_TIMEOUT, "handshake timed out");
+            case DRAINING -> untilDeadline(DisconnectReason.HANDSHAKE_TIMEOUT, "the peer did not close after goodbye");
             case UP -> stayUp();
             case CLOSED -> table.now + LinkTable.FAR_NANOS;
         };
@@ -425,8 +424,9 @@ final class Link implements Ready {
         long idleAt = table.listeningSince(heardAt) + timing.election().toNanos();
         boolean idle = !paused && table.now - idleAt >= 0;
         if (idle || (arriving > 0 && table.now - wholeBy >= 0)) {
-            String text =
-                    idle ? "nothing received for " + timing.election() : "a frame of " + arriving + " bytes hangs";
+            String text = idle
+                    ? "nothing received for " + timing.election()
+                    : "a frame of " + arriving + " bytes has stalled";
             end(DisconnectReason.IDLE, text);
             return table.now + LinkTable.FAR_NANOS;
         }

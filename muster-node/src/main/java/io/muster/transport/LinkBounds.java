@@ -3,7 +3,7 @@ package io.muster.transport;
 import io.muster.wire.FrameLimits;
 
 /**
- * How much connections may take.
+ * The limits on frame sizes, buffered bytes and the number of connections.
  *
  * @param frameBytes longest frame, prefix included; default 64 MiB ({@code muster.limits.frame-size})
  * @param entryBytes largest payload of an entry; default 8 MiB

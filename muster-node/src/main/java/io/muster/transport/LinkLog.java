@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What an operator reads about connections: each fact with its code, once per reason and peer in half a minute, so
- * that a flood of bad connections does not become a flood of lines. Counters count all of them.
+ * Rate-limited logging of connection events: one line per reason and peer every 30 seconds, with its code. The counters
+ * still count every event.
  */
 final class LinkLog {
     private static final System.Logger LOG = System.getLogger("io.muster.transport");
@@ -55,7 +55,7 @@ final class LinkLog {
 
     /** The system gives no more sockets. */
     void cannotAccept(String text, long now) {
-        write(Level.WARNING, "MUSTER-0341", "cannot accept connections for a moment: " + text, "", now);
+        write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
     }
 
     private static Level level(DisconnectReason reason) {

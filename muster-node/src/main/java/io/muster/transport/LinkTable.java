@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All connections of one transport, and what they share: time, timers, memory, counters, and who has bytes to write.
+ * All connections of one transport and their shared state: time, timers, memory budget, counters and pending writes.
  */
 final class LinkTable {
     /** A time that is far away; an hour, since the clock may wrap. */

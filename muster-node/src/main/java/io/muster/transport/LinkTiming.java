@@ -3,7 +3,7 @@ package io.muster.transport;
 import java.time.Duration;
 
 /**
- * How long a connection may take for what.
+ * The timeouts and intervals of connections.
  *
  * @param heartbeat an idle connection says something this often; default 300 ms
  * @param election a connection on which nothing arrives for this long is closed; default 3 s
@@ -28,7 +28,7 @@ public record LinkTiming(
                 isPositive(heartbeat) && isPositive(connect) && isPositive(handshake) && isPositive(backoffMin);
         if (!positive || election.compareTo(heartbeat) <= 0 || backoffMax.compareTo(backoffMin) < 0) {
             throw new IllegalArgumentException("link timing needs positive times, heartbeat < election timeout and"
-                    + " least <= longest pause: heartbeat=" + heartbeat + " election=" + election + " connect="
+                    + " minimum <= maximum backoff: heartbeat=" + heartbeat + " election=" + election + " connect="
                     + connect + " handshake=" + handshake + " backoff=" + backoffMin + ".." + backoffMax);
         }
     }

@@ -5,13 +5,13 @@ import io.muster.wire.NodeKey;
 import java.util.List;
 
 /**
- * What this node says of itself in every handshake.
+ * The identity that this node sends in every handshake.
  *
  * @param nodeId its id
  * @param cluster its cluster; {@link ClusterId#UNKNOWN} connects only with others that do not know theirs either
- * @param givenUp clusters that were given up with the data of this node, the last one when its own was made of them
+ * @param givenUp the clusters that were abandoned by forced recovery from this node's data, oldest first
  * @param clusterName {@code muster.cluster.name}
- * @param incarnation number of this life of the node, different after every restart
+ * @param incarnation a number that changes with every restart
  * @param schema fingerprint of its replicated commands, 0 if there is nothing to compare
  */
 public record LocalNode(

@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question on a short-lived thread, since resolvers and file systems block for as long as they like. A platform
- * thread: a virtual one would hold on to its carrier while the system works.
+ * Runs one blocking lookup, such as a DNS query or a file read, on a short-lived thread. It uses a platform thread,
+ * because a virtual thread would pin its carrier during the system call.
  *
- * @param <T> what is looked for
+ * @param <T> the result type
  */
 public final class Lookup<T> {
     /**
-     * What is asked.
+     * The blocking operation.
      *
-     * @param <T> what is looked for
+     * @param <T> the result type
      */
     @FunctionalInterface
     public interface Question<T> {
@@ -63,7 +63,7 @@ public final class Lookup<T> {
     private void finish() {
         if (found == null) {
             if (failure.isEmpty()) {
-                failure = "the look-up of " + name + " failed";
+                failure = "the lookup of " + name + " failed";
             }
             found = List.of();
         }

@@ -1,6 +1,6 @@
 package io.muster.transport;
 
-/** Memory that large frames of all connections of a node may take together. */
+/** The memory limit shared by the large frames of all connections of a node. */
 final class MemoryBudget {
     private long left;
 

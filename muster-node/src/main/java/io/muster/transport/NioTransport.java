@@ -22,12 +22,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real sockets: one selector, driven by the thread that calls {@link #poll}. This class keeps the order of a turn;
- * what a connection, a handshake or a dial does stands in classes of its own.
+ * The {@link Transport} over TCP sockets, with one selector driven by the thread that calls {@link #poll}. This class
+ * orders the steps of a poll; connections, handshakes and dialling have their own classes.
  *
- * <p>A turn: write what was sent since the last one, one write per connection; wait; read at most 1 MiB per
- * connection and deliver each message at once; then look at the deadlines. Deadlines come last, so that after a pause
- * of this process what has arrived meanwhile counts before anybody is called silent.
+ * <p>A poll flushes pending output with one write per connection, waits, reads at most 1 MiB per connection and
+ * delivers each message immediately, and then checks the deadlines. Deadlines come last so that, after this process was
+ * paused, data that has arrived is seen before a peer is declared silent.
  */
 public final class NioTransport implements Transport {
     private final LongSupplier nanoClock;
@@ -263,7 +263,7 @@ public final class NioTransport implements Transport {
             log.ended(
                     link.remote(),
                     DisconnectReason.TOO_LARGE,
-                    "dropped a frame of " + bytes + " bytes, at most " + link.peerFrameBytes() + " are taken",
+                    "dropped a frame of " + bytes + " bytes, at most " + link.peerFrameBytes() + " are allowed",
                     table.now);
         } else if (!link.fits(bytes)) {
             stats.add(TransportStats.Counter.DROPPED_FULL, 1);
@@ -308,7 +308,7 @@ public final class NioTransport implements Transport {
         owner.check();
         setTime(0);
         for (Link link : peers.replace(addresses)) {
-            link.refuse(DisconnectReason.REMOVED, "not among the peers any more");
+            link.refuse(DisconnectReason.REMOVED, "no longer a peer");
         }
         table.wakeAt(table.now);
     }
@@ -332,8 +332,8 @@ public final class NioTransport implements Transport {
         closed = true;
         for (Link link : table.all()) {
             link.refuse(
-                    DisconnectReason.STOPPING, "node '" + table.config.node().nodeId() + "' stops");
-            link.end(DisconnectReason.STOPPING, "this node stops");
+                    DisconnectReason.STOPPING, "node '" + table.config.node().nodeId() + "' is stopping");
+            link.end(DisconnectReason.STOPPING, "this node is stopping");
         }
         news.clear();
         try {
@@ -344,7 +344,7 @@ public final class NioTransport implements Transport {
         }
     }
 
-    /** Connects the parts: what a link reports goes to who decides about it. */
+    /** Routes the events of a link to the component that handles them. */
     private final class Decisions implements Link.Events {
         @Override
         public void onOpen(Link link) {
@@ -361,7 +361,7 @@ public final class NioTransport implements Transport {
             Peer peer = link.peer();
             Receiver hears = receiver;
             if (peer == null || hears == null) {
-                throw new IllegalStateException("a frame outside of a turn, or of nobody");
+                throw new IllegalStateException("received a frame outside a poll or from no peer");
             }
             if (link.lane() == Lane.CONTROL) {
                 Message message = FrameCodec.decodeMessage(frame, peer.key(), ownKey, table.limits);

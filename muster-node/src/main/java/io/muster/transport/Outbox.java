@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * Bytes that wait to be written to one connection. One buffer that frames are encoded into directly and that goes to
- * the socket in one write, however many frames it holds. It grows with a slow peer up to the bound that the caller
- * keeps, and shrinks again when the peer has caught up for a while.
+ * The send buffer of one connection. Frames are encoded directly into it, and all of them go to the socket in one
+ * write. It grows for a slow peer, up to a limit that the caller enforces, and shrinks once the peer has kept up for a
+ * while.
  */
 final class Outbox {
     /** Enough for a handshake and a goodbye; on the heap, since strangers can make us take it. */

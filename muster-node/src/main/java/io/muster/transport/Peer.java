@@ -2,7 +2,7 @@ package io.muster.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** Another member: where it is, and its two lanes. Separate from its links, which come and go. */
+/** Another member's address and its two lanes. It outlives the individual links. */
 final class Peer {
     private final String nodeId;
     private final long key;

@@ -4,8 +4,8 @@ import io.muster.wire.NodeKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node may be reached. Identity is the node id; host and port are only a way to it, and the handshake proves
- * who answers there.
+ * The network address of a node. The node id is the identity; the handshake verifies which node answers at the host and
+ * port.
  *
  * @param nodeId id of the node, empty if it is not known yet
  * @param key {@link NodeKey} of the id, 0 if it is not known yet

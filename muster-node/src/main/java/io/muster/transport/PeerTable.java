@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The address book: the peers of this node by their keys, and the addresses whose node is not known yet. */
+/** The transport's peers by node key, and the addresses whose node is not yet known. */
 final class PeerTable {
     private final long ownKey;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 package io.muster.transport;
 
-/** What hangs at a selection key. */
+/** The handler attached to a selection key, called when its channel is ready. */
 interface Ready {
     /** The selector found something to do. */
     void ready();

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** How a host name becomes addresses. May block; is never called on the thread that owns the transport. */
+/** Resolves a host name to addresses. It may block, and is never called on the transport thread. */
 @FunctionalInterface
 public interface Resolver {
     /**

@@ -6,8 +6,8 @@ import io.muster.wire.Hello;
 import java.util.List;
 
 /**
- * The connections of one node. One thread owns it and calls everything but {@link #wakeup()}. The port behind which
- * real sockets and the simulated network look the same to the node.
+ * The connections of one node, implemented by real sockets and by the simulated network. One thread owns a transport
+ * and calls every method except {@link #wakeup()}.
  */
 public interface Transport extends AutoCloseable {
     /**
@@ -62,7 +62,7 @@ public interface Transport extends AutoCloseable {
     default void flush() {}
 
     /**
-     * Tells the highest term of this node, against which the terms of peers are judged (fault F39).
+     * Sets this node's highest term, which is used to reject implausible terms from peers.
      *
      * @param term highest term of all groups
      */
@@ -82,7 +82,7 @@ public interface Transport extends AutoCloseable {
     @Override
     void close();
 
-    /** Who gets what happens during {@link Transport#poll}. */
+    /** Receives the messages and connection events of {@link Transport#poll}. */
     interface Receiver {
         /**
          * A message from the control lane of a connected peer.

@@ -1,13 +1,13 @@
 package io.muster.transport;
 
 /**
- * Everything that a transport on real sockets needs to know.
+ * The configuration of a {@link NioTransport}.
  *
  * @param host address to listen on; {@code 0.0.0.0} for all
  * @param port port to listen on ({@code muster.node.port}, default 9993); 0 lets the system choose
- * @param node who this node is
- * @param timing how long things may take
- * @param bounds how much they may take
+ * @param node the identity of this node
+ * @param timing the timeouts
+ * @param bounds the limits
  * @param door who decides about members
  */
 public record TransportConfig(

@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counters of one transport. Written by its owner, read by anybody. Every way in which a connection can end has its
- * own, so that an attack or a wrong configuration is seen without reading logs (security demand SEC17).
+ * The counters of one transport, written by its owner and readable from any thread. Each disconnect reason has its own
+ * counter, so an attack or a misconfiguration is visible without reading logs.
  */
 public final class TransportStats {
-    /** What is counted besides the ends of connections. */
+    /** The counters other than disconnects. */
     public enum Counter {
         /** Connections that were accepted. */
         ACCEPTED,

@@ -1,11 +1,13 @@
 /**
- * Connections between members. One selector, owned by whoever calls {@link io.muster.transport.Transport#poll}:
- * reading, stepping, encoding and writing then need no hand-over between threads. The only other threads are
- * short-lived ones that look up host names. Imports wire, record and the core.
+ * TCP connections between members. The thread that calls {@link io.muster.transport.Transport#poll} owns the only
+ * selector, so reading, Raft processing, encoding and writing need no hand-off between threads. The only other threads
+ * are short-lived ones for host name lookups.
  *
- * <p>Two connections for each pair of members, one per {@link io.muster.transport.Lane}, both dialled by the one with
- * the smaller node key. Everything is bounded: bytes waiting for a peer, memory for large frames, connections, and
- * every wait.
+ * <p>Each pair of members has two connections, one per {@link io.muster.transport.Lane}, both opened by the node with
+ * the smaller key. Buffered bytes per peer, memory for large frames, connections and all waits are bounded.
+ *
+ * <p>This package is internal, except for these types, which are public API:
+ * {@link io.muster.transport.DisconnectReason}.
  */
 @NullMarked
 package io.muster.transport;

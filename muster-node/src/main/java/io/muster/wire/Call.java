@@ -4,10 +4,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 
-/**
- * What travels between two nodes besides Raft messages: writes forwarded to the leader and their outcomes, and
- * snapshots piece by piece.
- */
+/** A node-to-node message other than a Raft message: a forwarded write, its reply, or part of a snapshot transfer. */
 public sealed interface Call {
     /**
      * Group that the call concerns.
@@ -24,9 +21,9 @@ public sealed interface Call {
     long token();
 
     /**
-     * A write for the leader. Sent again after a lost connection, it still carries the same command id in its payload,
-     * which is what keeps it from being applied twice (regression M-b13). A connection gives it once, so an answer that
-     * refuses it means that nothing of this attempt is left behind.
+     * A write forwarded to the leader. If it is resent after a lost connection, its payload has the same command id, so
+     * it is not applied twice. A connection delivers it at most once, so a rejection means that this attempt had no
+     * effect.
      *
      * @param timeoutMillis how long the asking node still waits; not negative
      * @param entryKind code of {@link io.muster.raft.EntryKind}
@@ -43,12 +40,12 @@ public sealed interface Call {
     }
 
     /**
-     * What became of a forwarded write.
+     * The outcome of a forwarded write.
      *
-     * @param token copied from the question
+     * @param token copied from the request
      * @param outcome {@link #APPLIED}, {@link #REFUSED} or {@link #UNKNOWN}
-     * @param index where it stands in the log, 0 if nowhere
-     * @param payload bytes of the result, or a text that says why not
+     * @param index the log index, or 0 if there is none
+     * @param payload the encoded result, or the reason for the failure
      */
     record Reply(int group, long token, int outcome, long index, Payload payload) implements Call {
         /** Applied: the payload is the result. */
@@ -67,20 +64,20 @@ public sealed interface Call {
     }
 
     /**
-     * Asks for a piece of a snapshot. Whoever needs it asks: so it alone decides how much is on its way, and can go on
-     * where it was with another node or after a restart.
+     * A request for a snapshot chunk. The receiver of a snapshot pulls it, so it controls the flow and can resume from
+     * another node or after a restart.
      *
-     * @param token number of the download; the same in all questions of one
-     * @param last last entry that the snapshot covers; without a term it is a question for {@link #newest}
-     * @param offset where in the content of the snapshot the piece begins
-     * @param bytes how long it is; shorter only at the end. At most {@link SnapshotPiece#BYTES_MAX}
+     * @param token the download id, which is the same in all its requests
+     * @param last the last entry that the snapshot covers; without a term, this requests the {@link #newest}
+     * @param offset the offset of the chunk in the content
+     * @param bytes the chunk length, at most {@link SnapshotPiece#BYTES_MAX}; only the last chunk is shorter
      */
     record SnapshotAsk(int group, long token, EntryId last, long offset, int bytes) implements Call {
         /** Checks the numbers. */
         public SnapshotAsk {
             if (last.index() == 0 || offset < 0 || bytes < 1 || bytes > SnapshotPiece.BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "question for " + bytes + " bytes at " + offset + " of the snapshot at " + last);
+                        "request for " + bytes + " bytes at " + offset + " of the snapshot at " + last);
             }
         }
 
@@ -108,21 +105,21 @@ public sealed interface Call {
     }
 
     /**
-     * A snapshot that a node can give away now.
+     * A response that names the snapshot that a node can serve now.
      *
-     * @param token copied from the question
-     * @param mark what the snapshot stands for
+     * @param token copied from the request
+     * @param mark the last entry and members of the snapshot
      */
     record SnapshotHeld(int group, long token, SnapshotMark mark) implements Call {}
 
     /**
-     * A piece of a snapshot, or the news that this node does not have the snapshot (any more).
+     * A snapshot chunk, or a notice that the sender does not have the snapshot.
      *
-     * @param token copied from the question
+     * @param token copied from the request
      * @param found false if it is gone; all else is zero then
      * @param total bytes of the whole content
      * @param checksum CRC32C of the whole content: with the total, it tells whether two nodes hold the same bytes
-     * @param offset copied from the question
+     * @param offset copied from the request
      * @param payload the bytes; none if the offset is at the end or behind it
      */
     record SnapshotPiece(int group, long token, boolean found, long total, int checksum, long offset, Payload payload)
@@ -133,8 +130,8 @@ public sealed interface Call {
         /** Checks that the piece lies within the whole. */
         public SnapshotPiece {
             if (!isWithin(total, offset, payload.size()) || (!found && (total | checksum | offset) != 0)) {
-                throw new IllegalArgumentException("piece of " + payload.size() + " bytes at " + offset + " of " + total
-                        + (found ? "" : " of nothing"));
+                throw new IllegalArgumentException("chunk of " + payload.size() + " bytes at " + offset + " of " + total
+                        + (found ? "" : " of a missing snapshot"));
             }
         }
 

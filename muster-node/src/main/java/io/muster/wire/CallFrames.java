@@ -5,7 +5,7 @@ import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.nio.ByteBuffer;
 
-/** The fields of each call, apart from the checks that all frames share. */
+/** Encodes and decodes the fields of each {@link Call}. {@link FrameCodec} does the checks common to all frames. */
 final class CallFrames {
     private CallFrames() {}
 
@@ -107,7 +107,7 @@ final class CallFrames {
                             ASKED_VOTE,
                             TIMEOUT_NOW,
                             SNAPSHOT_OFFER ->
-                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is no call");
+                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
                 };
         frame.position(frame.limit());
         return call;
@@ -135,7 +135,7 @@ final class CallFrames {
         FrameCodec.checkValue(last.index() > 0, "a snapshot of an empty log");
         FrameCodec.checkValue(
                 bytes > 0 && bytes <= Call.SnapshotPiece.BYTES_MAX,
-                "a piece of " + Integer.toUnsignedLong(bytes) + " bytes");
+                "a chunk of " + Integer.toUnsignedLong(bytes) + " bytes");
         return new Call.SnapshotAsk(group, token, last, offset, bytes);
     }
 
@@ -155,8 +155,8 @@ final class CallFrames {
         Payload payload = FrameCodec.body(frame, Call.SnapshotPiece.BYTES_MAX);
         FrameCodec.checkValue(
                 Call.SnapshotPiece.isWithin(total, offset, payload.size()),
-                "a piece of " + payload.size() + " bytes at " + offset + " of " + total);
-        FrameCodec.checkValue(found || (total | checksum | offset) == 0, "a piece of nothing");
+                "a chunk of " + payload.size() + " bytes at " + offset + " of " + total);
+        FrameCodec.checkValue(found || (total | checksum | offset) == 0, "a chunk of a missing snapshot");
         return new Call.SnapshotPiece(group, token, found, total, checksum, offset, payload);
     }
 }

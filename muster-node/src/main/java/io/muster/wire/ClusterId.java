@@ -1,8 +1,8 @@
 package io.muster.wire;
 
 /**
- * The 16 bytes that tell one cluster from another. {@link #UNKNOWN} means that a node does not know its cluster yet;
- * such a node may be looked up, but forms no link with one that knows.
+ * The 16-byte identifier of a cluster. A node that does not yet know its cluster uses {@link #UNKNOWN}; it can be
+ * probed, but forms no link with a node that knows its cluster.
  *
  * @param high first 8 bytes
  * @param low last 8 bytes

@@ -4,8 +4,8 @@ import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 
 /**
- * MessagePack in its fixed-width forms only: any MessagePack reader understands it, and each field still has a constant
- * offset. Every method works at the position of the buffer and advances it.
+ * Reads and writes MessagePack using only fixed-width forms, so that each field has a constant offset and any
+ * MessagePack reader can parse it. Every method advances the buffer's position.
  */
 final class FixedPack {
     static final byte ARRAY = (byte) 0x90;

@@ -6,12 +6,12 @@ import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Messages and calls as frames, and back. Stateless, so that transport and simulator share it.
+ * Encodes messages and calls as frames, and decodes them. It is stateless and shared by the transport and the
+ * simulator.
  *
- * <p>A frame is a big-endian u32 length of what follows it, then one MessagePack array whose elements all have their
- * fixed-width form. It begins with kind, group and term; then come the fields listed at each {@link FrameKind}, then
- * the checksum, then perhaps a body. Sender and receiver follow from the connection and are not in the frame. An
- * append, 72 bytes before its records:
+ * <p>A frame is a big-endian u32 length of the rest, followed by one MessagePack array of fixed-width elements: kind,
+ * group, term, the fields listed at each {@link FrameKind}, the checksum, and an optional body. The connection implies
+ * the sender and receiver. An append has 72 bytes before its records:
  *
  * <pre>
  * 0      4  5     7        12      21        30         39         48       57        62      67       72
@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  * +------+--+-----+--------+-------+---------+----------+----------+--------+---------+-------+--------+---------
  * </pre>
  *
- * A vote, without a body, and a call, whose body has a checksum of its own before that of the header:
+ * <p>A vote has no body. The body of a call has its own checksum, placed before the header's:
  *
  * <pre>
  * 0      4  5     7        12      21       30       39       48      53
@@ -29,11 +29,12 @@ import java.nio.ByteBuffer;
  * |length|99|CC 40|CE group|CF 0   |CF token|CE timeout|CC kind|CE bodycrc|CE crc|C6 bytes| payload
  * </pre>
  *
- * {@code crc} is the CRC32C of all bytes from the array byte up to it. Records are those of
- * {@link RecordFormat}, each with its own checksum, the same bytes as on disk.
+ * <p>{@code crc} is the CRC32C of the bytes from the array marker up to it. Records use {@link RecordFormat}, as on
+ * disk, and have their own checksums.
  *
- * <p>What is checked, in this order, before memory is taken: length, kind, every type byte, header checksum, length
- * of the body, term. Then the body: checksums, group, type, and order of records. A frame that fails changes nothing.
+ * <p>Before allocating, the decoder checks in this order: length, kind, every type byte, header checksum, body length
+ * and term. It then checks the body: checksums, group, type and order of the records. An invalid frame changes no
+ * state.
  */
 public final class FrameCodec {
     private static final int KIND_AT = Integer.BYTES + 2;
@@ -159,7 +160,8 @@ public final class FrameCodec {
     public static FrameKind kindOf(ByteBuffer source) {
         int at = source.position();
         if (source.get(at + KIND_AT - 1) != FixedPack.U8) {
-            throw new FrameException(FrameException.Reason.NOT_A_FRAME, "a frame begins with an array and its kind");
+            throw new FrameException(
+                    FrameException.Reason.NOT_A_FRAME, "a frame must start with an array and its kind");
         }
         return FrameKind.of(source.get(at + KIND_AT));
     }
@@ -201,9 +203,7 @@ public final class FrameCodec {
         }
         checkTerm(kind, source.getLong(at + TERM_AT), limits);
         checkBody(kind, total - kind.headerBytes(), limits);
-        checkValue(
-                kind.family() != FrameKind.Family.LINK || groupOf(source) == 0,
-                "frames of the link belong to no group");
+        checkValue(kind.family() != FrameKind.Family.LINK || groupOf(source) == 0, "link frames must not have a group");
         return kind;
     }
 
@@ -257,18 +257,18 @@ public final class FrameCodec {
             at = value + FixedPack.width(kind.type(i));
         }
         if (!ours) {
-            throw new FrameException(FrameException.Reason.NOT_A_FRAME, kind + " with a field of another type");
+            throw new FrameException(FrameException.Reason.NOT_A_FRAME, kind + " with a field of the wrong type");
         }
         return value;
     }
 
     private static void checkTerm(FrameKind kind, long term, FrameLimits limits) {
         if (kind.family() != FrameKind.Family.MESSAGE) {
-            checkValue(term == 0, "only messages of replicas have a term");
+            checkValue(term == 0, "only Raft messages may have a term");
         } else if (term < 0 || term >= FrameLimits.NUMBER_LIMIT || term - limits.ownTerm() > FrameLimits.TERM_JUMP) {
             throw new FrameException(
                     FrameException.Reason.ABSURD_TERM,
-                    kind + " of term " + Long.toUnsignedString(term) + ", ours is " + limits.ownTerm());
+                    kind + " of term " + Long.toUnsignedString(term) + ", the local term is " + limits.ownTerm());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.muster.wire;
 
-/** Bytes that are no valid frame. The connection they came from is closed; no state is changed by them. */
+/** Thrown for bytes that are not a valid frame. They change no state, and their connection is closed. */
 public final class FrameException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,7 +18,7 @@ public final class FrameException extends RuntimeException {
         MISPLACED_KIND,
         /** The bytes do not have the checksum they claim. */
         CHECKSUM,
-        /** A term that no correct peer can have reached (fault F39). */
+        /** The term is higher than any correct peer can have reached. */
         ABSURD_TERM,
         /** A field has a value outside its range. */
         BAD_VALUE,

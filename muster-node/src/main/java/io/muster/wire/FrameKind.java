@@ -3,8 +3,8 @@ package io.muster.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of frames and the fixed fields of each, in their order. Codes are never reused. Reserved for later
- * features: 0x11-0x14 (beats and acks of many groups, fence), 0x60 (administration).
+ * The frame kinds, each with its fixed fields in order. Codes are never reused. 0x11-0x14 (multi-group heartbeats and
+ * acknowledgements, fence) and 0x60 (administration) are reserved.
  */
 public enum FrameKind {
     /** First frame of the side that dialled; a checksum and a map follow, see {@link HelloCodec}. */
@@ -62,7 +62,7 @@ public enum FrameKind {
     /** Token, last index, last term; the members follow. */
     SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8);
 
-    /** Who a kind is for; this decides where it may stand. */
+    /** The layer that handles a frame kind, which determines where it is allowed. */
     public enum Family {
         /** The two frames that open a connection. */
         HANDSHAKE,
@@ -74,7 +74,7 @@ public enum FrameKind {
         CALL
     }
 
-    /** What follows the fixed fields. */
+    /** The kind of body that follows the fixed fields. */
     enum Body {
         NONE,
         /** A MessagePack map. */

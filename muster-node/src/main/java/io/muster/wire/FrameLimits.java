@@ -3,11 +3,11 @@ package io.muster.wire;
 import io.muster.record.RecordFormat;
 
 /**
- * What a frame may claim. All of it is checked before memory is taken for the frame.
+ * The limits that a frame is checked against before memory is allocated for it.
  *
  * @param frameBytes longest frame, its length prefix included; at most 64 MiB
  * @param entryBytes largest payload of one entry; an entry with all headers must fit in a frame
- * @param ownTerm highest term of this node: a peer that is more than {@link #TERM_JUMP} ahead of it is not believed
+ * @param ownTerm this node's highest term; a term more than {@link #TERM_JUMP} above it is rejected
  */
 public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** No frame is ever longer: 64 MiB. */

@@ -4,28 +4,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node says in a handshake of its data and of its place in the cluster. Its peers remember the data: so they see
- * whether it still knows what it has acknowledged (faults F12 and F13).
+ * The part of a handshake that describes a node's data directory and its role in the cluster. Peers record it to detect
+ * a node whose data was wiped or rolled back.
  *
- * @param data random number of its data directory, 0 if it says nothing of it
- * @param starts how often that directory was started, this time included; 0 if the node keeps nothing on disk
- * @param address {@code host:port} at which it may be dialled, empty if it does not say
- * @param leads how much it wants to lead: 0 not at all, 1 only if nobody else does, from 2 on the more the more
- * @param wish what it wants to become
- * @param namedAt how new the committed configurations in its own log are that name these data, as the sum of their
- *     indexes over all groups; 0 if none does
- * @param knowsYou in an answer: whether the asking node is a member as far as this one knows
- * @param members in an answer: where members may be dialled, the leaders first, as many as fit
- * @param voters in an answer: how many members vote if this one does, else 0; of a node without a cluster, how many it
- *     would found one with
- * @param witness whether it keeps the log without the state
- * @param yourData number of the data by which it knows whom it speaks to, 0 if it does not know them: if both sides
- *     know each other by other data, they belong to two clusters
- * @param labels words that its operator has given it, for others to pick members by
- * @param lives numbers of the processes of earlier starts of that directory, the last one first, as many as it
- *     remembers: whoever has met one of them sees whether these are still the same data
- * @param commands numbers of the commands that its build can apply, see {@link io.muster.spi.CommandHandler#commands};
- *     empty if it does not say, as in an answer to whoever only asks
+ * @param data the random id of its data directory, or 0 if not reported
+ * @param starts the number of starts with that directory, including this one; 0 if the node keeps nothing on disk
+ * @param address its advertised {@code host:port}, or empty if not reported
+ * @param leads its rank as a leader: 0 never, 1 only if no other node leads, and from 2 increasing priority
+ * @param wish the role that it requests
+ * @param namedAt the sum over all groups of the indexes of the committed configurations in its log that name this
+ *     directory; 0 if none does
+ * @param knowsYou in a response: whether the sender knows the requester as a member
+ * @param members in a response: member addresses, leaders first, as many as fit
+ * @param voters in a response: the number of voters if the sender is one, otherwise 0; for a node without a cluster,
+ *     the number of initial voters that it expects
+ * @param witness whether it stores the log but no state
+ * @param yourData the directory id that it has recorded for the receiver, or 0; if both sides have recorded different
+ *     ids for each other, they belong to different clusters
+ * @param labels its configured labels
+ * @param lives the incarnations of earlier starts with that directory, newest first, as many as it remembers; a peer
+ *     that has met one can tell whether the data is still the same
+ * @param commands the numbers of the commands that its build can apply (see
+ *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
  */
 public record HandshakeInfo(
         long data,
@@ -50,7 +50,7 @@ public record HandshakeInfo(
 
     private static final int LABELS_CHARS_MAX = 1024;
 
-    /** What a node wants of the members. */
+    /** The membership that a node requests. */
     public enum Wish {
         /** Nothing: it is a member, or only asks who is there. */
         NOTHING(0),
@@ -137,13 +137,14 @@ public record HandshakeInfo(
         commands = Set.copyOf(commands);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0 || leads < 0 || namedAt < 0 || voters < 0 || chars > MEMBERS_CHARS_MAX + Hello.NAME_MAX) {
-            throw new IllegalArgumentException("passport with " + starts + " starts and " + chars + " characters");
+            throw new IllegalArgumentException("handshake with " + starts + " starts and " + chars + " characters");
         }
         if (labels.stream().mapToInt(String::length).sum() > LABELS_CHARS_MAX) {
-            throw new IllegalArgumentException("passport with " + labels.size() + " labels, too long together");
+            throw new IllegalArgumentException(
+                    "handshake with " + labels.size() + " labels that are too long in total");
         }
         if (commands.size() > COMMANDS_MAX) {
-            throw new IllegalArgumentException("passport with " + commands.size() + " commands");
+            throw new IllegalArgumentException("handshake with " + commands.size() + " commands");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.muster.wire;
 
 /**
- * What a node says of itself when a connection opens, in both directions.
+ * The handshake message that both sides send when a connection opens.
  *
  * @param versionMin oldest wire version that it speaks
  * @param versionMax newest wire version that it speaks
@@ -9,9 +9,9 @@ package io.muster.wire;
  * @param clusterName name of its cluster, from its configuration
  * @param nodeId its id
  * @param key {@link NodeKey} of the id
- * @param incarnation number of its life: another one means that it has been restarted
+ * @param incarnation a number that changes with every restart
  * @param lane {@link #CONTROL}, {@link #BULK} or {@link #PROBE}
- * @param expects node id that the dialling side expects behind the address, empty if it does not know or answers
+ * @param expects the node id that the dialling side expects at the address; empty if unknown or in a response
  * @param frameBytes longest frame that it takes
  * @param entryBytes largest entry that it takes
  * @param heartbeatMillis its heartbeat interval

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The handshake as a frame. It is a map and not fixed fields, so that later versions can say more: unknown keys are
- * skipped, whatever they hold, within {@link #FRAME_BYTES_MAX} and a depth of {@value Packer#DEPTH_MAX}.
+ * Encodes and decodes the handshake frame. It is a map, so later versions can add fields: unknown keys are skipped with
+ * any value, within {@link #FRAME_BYTES_MAX} and a depth of {@value Packer#DEPTH_MAX}.
  *
  * <pre>
  * 0      4  5     7      12
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each)}
  * </pre>
  *
- * {@code crc} is the CRC32C of the map. {@code to} and everything from {@code beat} on may be missing.
+ * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
  */
 public final class HelloCodec {
     /** Longest frame of a handshake, prefix included. */
@@ -46,7 +46,7 @@ public final class HelloCodec {
         byte[] map = map(hello);
         int size = kind.headerBytes() + map.length;
         if (kind.family() != FrameKind.Family.HANDSHAKE || size > FRAME_BYTES_MAX) {
-            throw new IllegalArgumentException(kind + " of " + size + " bytes is no handshake");
+            throw new IllegalArgumentException(kind + " of " + size + " bytes is not a handshake");
         }
         ByteBuffer frame = ByteBuffer.allocate(size);
         frame.putInt(size - Integer.BYTES).put(kind.arrayByte());

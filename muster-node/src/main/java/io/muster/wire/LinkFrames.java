@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The frames by which a connection looks after itself: signs of life, and a reason at the end. */
+/** Encodes and decodes connection control frames: keep-alives and the goodbye that gives the reason for a close. */
 public final class LinkFrames {
     /** Bytes of a ping or a pong. */
     public static final int PING_BYTES = FrameKind.PING.headerBytes();
@@ -60,7 +60,7 @@ public final class LinkFrames {
     }
 
     /**
-     * Why a connection is closed by the other side.
+     * The peer's reason for closing a connection.
      *
      * @param code number of the reason
      * @param text what was found, in words for an operator; at most {@link #GOODBYE_TEXT_MAX} bytes, printable
@@ -93,7 +93,7 @@ public final class LinkFrames {
      */
     public static Goodbye goodbye(ByteBuffer frame, FrameLimits limits) {
         FrameKind kind = FrameCodec.checkWhole(frame, limits, FrameKind.Family.LINK);
-        FrameCodec.checkValue(kind == FrameKind.GOODBYE, kind + " is no goodbye");
+        FrameCodec.checkValue(kind == FrameKind.GOODBYE, kind + " is not a goodbye");
         FrameCodec.skipToFields(frame);
         int code = FixedPack.u32(frame);
         byte[] text = FrameCodec.body(frame, GOODBYE_TEXT_MAX).toArray();

@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields of each message, apart from the checks that all frames share. */
+/** Encodes and decodes the fields of each Raft message. {@link FrameCodec} does the checks common to all frames. */
 final class MessageFrames {
-    /** What stands before the fields of an append. */
+    /** The common header fields of an append. */
     private record Head(int group, long from, long to, long term, long request) {}
 
     private MessageFrames() {}
@@ -162,7 +162,7 @@ final class MessageFrames {
                             SNAPSHOT_ASK,
                             SNAPSHOT_PIECE,
                             SNAPSHOT_HELD ->
-                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is no message");
+                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a message");
                 };
         frame.position(frame.limit());
         return message;
@@ -212,7 +212,7 @@ final class MessageFrames {
     private static EntryId id(long index, long entryTerm, long term) {
         FrameCodec.checkValue(index >= 0, "a negative number");
         EntryId id = new EntryId(index, entryTerm);
-        FrameCodec.checkValue(id.term() <= term, "an entry of a later term than that of its message");
+        FrameCodec.checkValue(id.term() <= term, "an entry with a higher term than its message");
         return id;
     }
 
@@ -240,7 +240,7 @@ final class MessageFrames {
         while (frame.hasRemaining()) {
             int length = RecordFormat.validLength(frame);
             if (length == 0 || entries.size() == count) {
-                throw bad(last, length == 0 ? "a record that is damaged or cut" : "more records than it claims");
+                throw bad(last, length == 0 ? "a record that is damaged or truncated" : "more records than it claims");
             }
             if (length - RecordFormat.HEADER > limits.entryBytes()) {
                 throw new FrameException(
@@ -267,7 +267,7 @@ final class MessageFrames {
             throw bad(last, "a record out of order");
         }
         if (term < Math.max(1, last.term()) || term > head.term()) {
-            throw bad(last, "a record with a falling or future term");
+            throw bad(last, "a record with a decreasing or future term");
         }
         try {
             EntryKind.of(RecordFormat.type(frame, at));

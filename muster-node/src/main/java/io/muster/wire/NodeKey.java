@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The number by which core, log and wire know a node. It follows from the node id alone, so that no registry has to
- * hand it out and an address change never changes who somebody is (regression M-b15).
+ * Derives the number that identifies a node in the Raft core, the log and the wire protocol. It depends only on the
+ * node id, so it needs no registry and does not change with the address.
  */
 public final class NodeKey {
     private NodeKey() {}

@@ -1,6 +1,6 @@
 package io.muster.wire;
 
-/** Versions of the wire format that this build speaks. Two nodes use the highest one that both know. */
+/** The wire format versions that this build supports. Two nodes use the highest version that both support. */
 public final class WireVersion {
     /** Oldest version that is still understood. */
     public static final int MIN = 1;

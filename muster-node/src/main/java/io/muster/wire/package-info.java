@@ -1,7 +1,9 @@
 /**
- * Messages, calls and handshakes as bytes. Owns the layout of every frame ({@link io.muster.wire.FrameCodec} draws
- * it) and the checks that stand before any allocation; owns no socket, no thread and no state. Used by the transport
- * on real sockets and by the simulator on simulated ones. Imports record, codec and the core.
+ * The wire format of Raft messages, calls and handshakes. This package defines the layout of every frame (see
+ * {@link io.muster.wire.FrameCodec}) and validates input before allocating. It has no sockets, threads or state, and is
+ * used by both the transport and the simulator.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.wire;

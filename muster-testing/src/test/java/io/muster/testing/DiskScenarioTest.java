@@ -101,7 +101,7 @@ class DiskScenarioTest {
         awaitEnd(cluster, follower);
         assertEquals(List.of(), claims);
         demandNamed(follower);
-        assertTrue(follower.trouble().contains("force failed"), follower.trouble());
+        assertTrue(follower.trouble().contains("fsync failed"), follower.trouble());
         // pages that were only marked as clean go with the power
         follower.crash(SimDisk.Loss.ALL);
         cluster.world().network().clearFilters();

@@ -89,7 +89,7 @@ class FullDisksScenarioTest {
         node.disk().faults().failNextForce(DiskFaults.ForceFailure.PAGES_WRITTEN);
         node.disk().full(false);
         cluster.await("its end", 2_000, () -> !node.running());
-        assertTrue(node.trouble().contains("cannot force a new segment"), node.trouble());
+        assertTrue(node.trouble().contains("cannot fsync a new segment"), node.trouble());
         node.start();
         cluster.insist(caller.write(node, 0), node);
         cluster.converge();
