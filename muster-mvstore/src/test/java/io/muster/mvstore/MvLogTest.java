@@ -61,7 +61,7 @@ final class MvLogTest extends LogStoreContract {
         assertTrue(String.valueOf(flipped.getMessage()).contains("group 1: entry 3 is damaged"), flipped::toString);
         tamper(directory, entries -> entries.remove(3L));
         LogDamagedException missing = assertThrows(LogDamagedException.class, () -> open(directory, OWNER));
-        assertTrue(String.valueOf(missing.getMessage()).contains("missing behind EntryId[index=2"), missing::toString);
+        assertTrue(String.valueOf(missing.getMessage()).contains("missing after EntryId[index=2"), missing::toString);
         tamper(directory, entries -> entries.put(3L, third[0]));
         try (LogStore log = open(directory, OWNER)) {
             assertEquals(5, log.restored(1).terms().lastIndex());

@@ -149,7 +149,7 @@ class DiscoveryTest {
         }
         Files.writeString(file, "# nobody\n");
         assertNull(next(reading));
-        assertEquals(file + " names no peer: write host:port, one a line", reading.failure());
+        assertEquals(file + " lists no peers: write one host:port per line", reading.failure());
         Files.writeString(file, "x".repeat(70_000));
         assertNull(next(reading));
         assertTrue(reading.failure().contains("is longer than"), reading.failure());
