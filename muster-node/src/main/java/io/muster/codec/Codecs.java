@@ -32,7 +32,7 @@ public final class Codecs {
      */
     public Codecs(Iterable<? extends ValueCodec<?>> valueCodecs) {
         for (ValueCodec<?> codec : valueCodecs) {
-            Shape<Object> other = foreign.put(codec.type(), ForeignShape.of(codec));
+            Shape<Object> other = foreign.put(codec.type(), ValueCodecShape.of(codec));
             if (other != null) {
                 throw new IllegalArgumentException(
                         "two value codecs for " + codec.type().getName() + ", one is " + codec + "; remove one");

@@ -24,7 +24,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     }
 
     private void write(Packer out, Collection<Object> value, @Nullable Object made) {
-        Forms.begin(out, value, made, kind.type());
+        CollectionForms.begin(out, value, made, kind.type());
         int count = value.size();
         out.array(count);
         if (out.canWait(count) && inner.immutable(new HashSet<>())) {
@@ -38,7 +38,8 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
 
     private void write(Packer out, Collection<Object> value, int count) {
         int written = 0;
-        Elements elements = new Elements(count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
+        ElementPrefetcher elements =
+                new ElementPrefetcher(count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
         for (Object element : value) {
             if (elements.add(element)) {
                 written += write(out, elements);
@@ -51,7 +52,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         elements.sort(out);
     }
 
-    private int write(Packer out, Elements elements) {
+    private int write(Packer out, ElementPrefetcher elements) {
         int count = elements.fetch(out);
         for (int i = 0; i < count; i++) {
             Object element = elements.at(i);
@@ -66,7 +67,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
 
     @Override
     public Collection<Object> read(Unpacker in) {
-        Collection<Object> asked = Forms.collection(in, declared, inner);
+        Collection<Object> asked = CollectionForms.collection(in, declared, inner);
         return fill(in, asked == null ? kind.make().apply(null) : asked);
     }
 
@@ -76,7 +77,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         if (in.nil()) {
             return null;
         }
-        Collection<Object> asked = Forms.collection(in, declared, inner);
+        Collection<Object> asked = CollectionForms.collection(in, declared, inner);
         if (asked != null) {
             return fill(in, asked);
         }

@@ -104,7 +104,7 @@ final class FailureType {
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);
             // A closed constructor of the platform is not ours to open.
-            if (Modifier.isPublic(constructor.getModifiers()) || !Refusals.isPlatform(type)) {
+            if (Modifier.isPublic(constructor.getModifiers()) || !UnsupportedTypes.isPlatform(type)) {
                 found.add(new Rebuilder(Access.maker(constructor), sources, 0));
             }
         } catch (NoSuchMethodException e) {

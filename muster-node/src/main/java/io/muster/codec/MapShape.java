@@ -24,7 +24,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     }
 
     private void write(Packer out, Map<Object, Object> value, @Nullable Object made) {
-        Forms.begin(out, value, made, kind.type());
+        CollectionForms.begin(out, value, made, kind.type());
         int count = value.size();
         out.map(count);
         if (out.canWait(count) && key.immutable(new HashSet<>()) && inner.immutable(new HashSet<>())) {
@@ -39,7 +39,8 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
 
     private void write(Packer out, Map<Object, Object> value, int count) {
         int written = 0;
-        Elements elements = new Elements(2L * count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
+        ElementPrefetcher elements =
+                new ElementPrefetcher(2L * count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
         for (Map.Entry<Object, Object> entry : value.entrySet()) {
             elements.add(entry.getKey());
             if (elements.add(entry.getValue())) {
@@ -53,7 +54,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         elements.sort(out);
     }
 
-    private int write(Packer out, Elements elements) {
+    private int write(Packer out, ElementPrefetcher elements) {
         int count = elements.fetch(out);
         for (int i = 0; i < count; i += 2) {
             Object entryKey = elements.at(i);
@@ -70,7 +71,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
 
     @Override
     public Map<Object, Object> read(Unpacker in) {
-        Map<Object, Object> asked = Forms.map(in, declared, key);
+        Map<Object, Object> asked = CollectionForms.map(in, declared, key);
         return fill(in, asked == null ? kind.make().apply(null) : asked);
     }
 
@@ -80,7 +81,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         if (in.nil()) {
             return null;
         }
-        Map<Object, Object> asked = Forms.map(in, declared, key);
+        Map<Object, Object> asked = CollectionForms.map(in, declared, key);
         if (asked != null) {
             return fill(in, asked);
         }

@@ -32,7 +32,7 @@ record OwnedField(Resolved owner, Field field) {
         List<OwnedField> fields = new ArrayList<>();
         Resolved at = type;
         while (at != null && at.raw() != Object.class) {
-            if (Refusals.isPlatform(at.raw())) {
+            if (UnsupportedTypes.isPlatform(at.raw())) {
                 // What the platform keeps of an exception, its message, travels apart.
                 if (Throwable.class.isAssignableFrom(at.raw())) {
                     break;

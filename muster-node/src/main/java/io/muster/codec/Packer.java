@@ -94,7 +94,7 @@ public final class Packer {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** From here on collections say what they are where their declared type does not; for states, see {@link Forms}. */
+    /** Makes collections record their concrete class from here on; for states, see {@link CollectionForms}. */
     public void beExact() {
         exact = true;
     }

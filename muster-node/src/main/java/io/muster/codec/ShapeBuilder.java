@@ -163,7 +163,7 @@ final class ShapeBuilder {
                 && type.arguments().get(0).raw().isEnum()) {
             return enums(type, place);
         }
-        Refusals.Refusal refusal = Refusals.of(raw);
+        UnsupportedTypes.Refusal refusal = UnsupportedTypes.of(raw);
         if (refusal != null) {
             return problem(refusal.kind(), place, refusal.reason(), refusal.advice());
         }

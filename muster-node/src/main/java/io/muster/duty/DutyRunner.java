@@ -16,7 +16,7 @@ public final class DutyRunner implements Worker {
 
     private final Duty duty;
     private final Consumer<Throwable> onFailure;
-    private final Bell bell;
+    private final WakeSignal bell;
     private final Thread thread;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean stopping;
@@ -31,7 +31,7 @@ public final class DutyRunner implements Worker {
      * @param bell makes {@link Duty#idle} return, from any thread
      * @param onFailure told once, on the duty's thread, when a turn threw
      */
-    public DutyRunner(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+    public DutyRunner(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         this.duty = duty;
         this.bell = bell;
         this.onFailure = onFailure;

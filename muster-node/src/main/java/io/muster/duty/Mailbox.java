@@ -41,7 +41,7 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     private final int capacity;
-    private final Bell bell;
+    private final WakeSignal bell;
     private final Class<T> type;
     private volatile @Nullable Item top;
     // taken out and not handed over, since the owner failed at an earlier item; oldest first
@@ -54,7 +54,7 @@ public final class Mailbox<T extends Mailbox.Item> {
      * @param capacity most items that wait, at least 1
      * @param bell wakes the owner
      */
-    public Mailbox(Class<T> type, int capacity, Bell bell) {
+    public Mailbox(Class<T> type, int capacity, WakeSignal bell) {
         if (capacity < 1) {
             throw new IllegalArgumentException("invalid mailbox capacity " + capacity);
         }

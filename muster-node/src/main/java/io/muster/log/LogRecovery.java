@@ -316,7 +316,7 @@ final class LogRecovery {
     /** Reads a segment, and demands that its footer tells of what is in it. */
     private void verify(ChainLink at, Link next, Way way, Replay replay, Window window) {
         Segment segment = at.segment();
-        FooterDraft draft = new FooterDraft(segment.header());
+        FooterBuilder draft = new FooterBuilder(segment.header());
         Batches both = (batch, offset, payload) -> {
             replay.apply(batch, offset, payload);
             draft.add(offset, payload);

@@ -29,14 +29,14 @@ final class Sealer {
     /** The progress of verifying one segment. */
     private static final class Reading {
         final Finished what;
-        final FooterDraft draft;
+        final FooterBuilder draft;
 
         @Nullable
         SegmentScan scan;
 
         Reading(Finished what) {
             this.what = what;
-            this.draft = new FooterDraft(what.segment.header());
+            this.draft = new FooterBuilder(what.segment.header());
         }
     }
 
@@ -134,7 +134,7 @@ final class Sealer {
                 segment, bytes, linked.batch().batchSeq(), linked.batch().prevHeaderCrc());
     }
 
-    private static void note(SegmentScan scan, Segment segment, FooterDraft draft) {
+    private static void note(SegmentScan scan, Segment segment, FooterBuilder draft) {
         Batch batch = scan.demand("no valid batch in a segment that was finished");
         int wrong = draft.add(scan.batchOffset(), scan.payload(batch));
         if (wrong >= 0) {

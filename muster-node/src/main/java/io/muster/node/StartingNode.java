@@ -11,8 +11,8 @@ import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.WriteOptions;
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
+import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.client.AsyncReads;
@@ -60,7 +60,7 @@ final class StartingNode implements RunningNode {
         this.transport = transport;
         this.beginning = beginning;
         this.missing = beginning.missing();
-        Bell bell = new Bell();
+        WakeSignal bell = new WakeSignal();
         bell.wakeBy(transport::wakeup);
         this.worker = assembly.environment().worker(new Asking(), bell, this::fail);
     }

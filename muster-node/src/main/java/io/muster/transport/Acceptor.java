@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Accepts connections on the listening socket without blocking, within the connection limits and a bounded number per
  * poll.
  */
-final class Acceptor implements Ready {
+final class Acceptor implements SelectionHandler {
     private static final int PER_TURN = 32;
     private static final int BACKLOG = 256;
     private static final long PAUSE_NANOS = 100_000_000L;

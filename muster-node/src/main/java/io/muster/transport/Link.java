@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A rejected link stays DRAINING until the peer has read the goodbye and closed, for at most a second. Closing a
  * socket while bytes arrive sends a reset, which could discard the goodbye.
  */
-final class Link implements Ready {
+final class Link implements SelectionHandler {
     private enum State {
         CONNECTING,
         GREETING,

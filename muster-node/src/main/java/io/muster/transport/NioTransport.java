@@ -145,7 +145,7 @@ public final class NioTransport implements Transport {
             table.flush();
             await(told || !news.isEmpty() ? 0 : Math.min(timeoutNanos, table.untilTimer()));
             for (SelectionKey key : selector.selectedKeys()) {
-                if (key.attachment() instanceof Ready ready) {
+                if (key.attachment() instanceof SelectionHandler ready) {
                     ready.ready();
                 }
             }

@@ -22,7 +22,7 @@ public final class MailboxRaces {
         }
     }
 
-    private static Mailbox<Letter> mailbox(Bell bell) {
+    private static Mailbox<Letter> mailbox(WakeSignal bell) {
         return new Mailbox<>(Letter.class, 4, bell);
     }
 
@@ -37,7 +37,7 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public EachLetterOnce() {
-            Bell bell = new Bell();
+            WakeSignal bell = new WakeSignal();
             bell.wakeBy(() -> {});
             mailbox = mailbox(bell);
         }
@@ -78,7 +78,7 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public TwoSenders() {
-            Bell bell = new Bell();
+            WakeSignal bell = new WakeSignal();
             bell.wakeBy(() -> {});
             mailbox = mailbox(bell);
         }
@@ -117,7 +117,7 @@ public final class MailboxRaces {
 
         /** Nobody sleeps here. */
         public TheEnd() {
-            Bell bell = new Bell();
+            WakeSignal bell = new WakeSignal();
             bell.wakeBy(() -> {});
             mailbox = mailbox(bell);
         }
@@ -143,7 +143,7 @@ public final class MailboxRaces {
     @Outcome(id = "true, false", expect = Expect.FORBIDDEN, desc = "it sleeps beside its work")
     @State
     public static class SleepingOwner {
-        private final Bell bell = new Bell();
+        private final WakeSignal bell = new WakeSignal();
         private final Mailbox<Letter> mailbox = mailbox(bell);
         private boolean woken;
 

@@ -12,7 +12,7 @@ class BellRaceTest {
     private static final class Letter extends Mailbox.Item {}
 
     private static final class Scene {
-        final Bell bell = new Bell();
+        final WakeSignal bell = new WakeSignal();
         final Mailbox<Letter> mailbox = new Mailbox<>(Letter.class, 4, bell);
         boolean sleeps;
         boolean woken;

@@ -24,7 +24,7 @@ class DutyRunnerTest {
 
     /** Runs what lies in its mailbox. */
     private static final class Clerk implements Duty {
-        final Bell bell = new Bell();
+        final WakeSignal bell = new WakeSignal();
         final Mailbox<Note> mailbox = new Mailbox<>(Note.class, 100, bell);
         final CountDownLatch closed = new CountDownLatch(1);
         volatile boolean rested;

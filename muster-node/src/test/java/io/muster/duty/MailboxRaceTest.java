@@ -42,7 +42,7 @@ class MailboxRaceTest {
         private final Mailbox<Letter> mailbox;
 
         Sound(int capacity) {
-            Bell bell = new Bell();
+            WakeSignal bell = new WakeSignal();
             bell.wakeBy(() -> {});
             mailbox = new Mailbox<>(Letter.class, capacity, bell);
         }

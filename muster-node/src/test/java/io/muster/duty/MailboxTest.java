@@ -21,7 +21,7 @@ class MailboxTest {
         }
     }
 
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
 
     @Test
     void drainsInTheOrderOfOffers() {

@@ -85,7 +85,8 @@ final class DirectoryLockTest {
         assertThrows(LogFailedException.class, () -> DirectoryLock.take(file.resolve("data")));
         LogFailedException refused = assertThrows(LogFailedException.class, () -> DirectoryLock.take(file));
         String message = String.valueOf(refused.getMessage());
-        assertTrue(message.contains(file + " at offset 0: cannot create the data directory: choose a directory"), message);
+        assertTrue(
+                message.contains(file + " at offset 0: cannot create the data directory: choose a directory"), message);
         assertFalse(java.nio.file.Files.isDirectory(file));
     }
 

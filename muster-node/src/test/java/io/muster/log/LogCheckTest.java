@@ -22,7 +22,7 @@ class LogCheckTest {
 
     private static List<Finding> check(ImageDevice device) {
         TreeMap<String, byte[]> before = device.copy().files;
-        List<Finding> findings = new LogCheck(new UntouchedDevice(device)).run();
+        List<Finding> findings = new LogCheck(new ReadOnlyDevice(device)).run();
         assertEquals(before.keySet(), device.files.keySet());
         before.forEach((name, bytes) -> assertArrayEquals(bytes, device.files.get(name), name));
         return findings;
@@ -132,7 +132,7 @@ class LogCheckTest {
 
     private static List<Entry> dump(ImageDevice device) {
         List<Entry> all = new ArrayList<>();
-        LogCheck.dump(new UntouchedDevice(device), all::add);
+        LogCheck.dump(new ReadOnlyDevice(device), all::add);
         return all;
     }
 }

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.WriteOptions;
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
+import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.log.FileDevice;
 import io.muster.node.env.NodeEnvironment;
@@ -169,7 +169,7 @@ class LateThreadsTest extends WithCluster {
         cluster = Cluster.of(directory, 2).bare();
         RunningNode node = start(new NodeEnvironment() {
             @Override
-            public Worker worker(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+            public Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
                 Worker worker = REAL.worker(duty, bell, onFailure);
                 return duty instanceof NodeLoop ? after(Worker.class, worker, "start", goOn::join) : worker;
             }

@@ -156,7 +156,7 @@ class SnapshotStoreTest {
         disk.room(1000);
         SnapshotContent large = new SnapshotContent(1001, 5);
         NoSpaceException refused = assertThrows(NoSpaceException.class, () -> store.receive(1, mark(10), large));
-        assertTrue(String.valueOf(refused.getMessage()).contains("it takes 1001 bytes and 1000 are left"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("the snapshot needs 1001 bytes and 1000 are left"));
         assertEquals(List.of(), disk.list("snap"));
     }
 

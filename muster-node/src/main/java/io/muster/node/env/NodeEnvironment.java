@@ -1,8 +1,8 @@
 package io.muster.node.env;
 
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
 import io.muster.duty.DutyRunner;
+import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.log.DirectoryLock;
 import io.muster.log.FileDevice;
@@ -127,7 +127,7 @@ public interface NodeEnvironment {
      * @param onFailure told once, before {@link Duty#close}, when a turn threw
      * @return starts and ends it
      */
-    default Worker worker(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+    default Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         return new DutyRunner(duty, bell, onFailure);
     }
 

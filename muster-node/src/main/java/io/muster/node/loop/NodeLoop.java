@@ -2,10 +2,10 @@ package io.muster.node.loop;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
-import io.muster.duty.Bell;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.Request;
@@ -84,7 +84,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
     private final Transport transport;
     private final TickClock clock;
     private final Life life;
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
     private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, bell);
     private final Mailbox<Request> requests;
     private final GroupScheduler groups = new GroupScheduler();
@@ -132,7 +132,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         groups.remove(group);
     }
 
-    public Bell bell() {
+    public WakeSignal bell() {
         return bell;
     }
 

@@ -1,9 +1,9 @@
 package io.muster.node.snapshots;
 
-import io.muster.duty.Bell;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.NoSpaceException;
 import io.muster.node.env.NodeLogger;
 import io.muster.raft.SnapshotMark;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * away what others ask for, and fetches what this node was offered, one snapshot at a time: so at most a window of
  * pieces is on its way to this node, and a forwarded call never waits behind more than that.
  *
- * <p>A follower gives what this node needs, if one can; see {@link SnapshotSourceSelector}. Else it is the leader who has
+ * <p>A follower gives what this node needs, if one can; see {@link SnapshotSourceSelector}. Else it is the leader
+ * who has
  * offered it. Whoever offers last is asked if the one before falls silent, for the same snapshot first, since he may
  * have it too. What is there already is thrown away only when nobody has the rest.
  */
@@ -71,7 +72,7 @@ public final class SnapshotWorker implements Duty {
     private final SnapshotSourceSelector search;
     private final Pace pace;
     private final Outlets out;
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
     private final Mailbox<SnapshotTask> tasks = new Mailbox<>(SnapshotTask.class, TASKS, bell);
     private final Mailbox<SnapshotTask.Arrived> pieces;
     private final ArrayDeque<SnapshotTask> open = new ArrayDeque<>();
@@ -104,7 +105,7 @@ public final class SnapshotWorker implements Duty {
         return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
     }
 
-    public Bell bell() {
+    public WakeSignal bell() {
         return bell;
     }
 

@@ -1,10 +1,10 @@
 package io.muster.node.state;
 
 import io.muster.apply.Applied;
-import io.muster.duty.Bell;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
@@ -44,7 +44,7 @@ public final class Applier implements Duty {
     private final Mailbox<LoopEvent> loop;
     private final NodeMetrics metrics;
     private final @Nullable ClassLoader classLoader;
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
     private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
     private final SnapshotStore store;
     private final SnapshotScheduler snapshots;
@@ -78,7 +78,7 @@ public final class Applier implements Duty {
         this.classLoader = classLoader;
     }
 
-    public Bell bell() {
+    public WakeSignal bell() {
         return bell;
     }
 

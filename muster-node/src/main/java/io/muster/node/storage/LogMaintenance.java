@@ -1,8 +1,8 @@
 package io.muster.node.storage;
 
 import io.muster.StorageException;
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
+import io.muster.duty.WakeSignal;
 import io.muster.log.LogDamagedException;
 import io.muster.log.LogStore;
 import io.muster.log.NoSpaceException;
@@ -21,7 +21,7 @@ public final class LogMaintenance implements Duty {
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final LogStore log;
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
     private final NodeHealth health;
     private final DiskSpaceMonitor diskMonitor;
 
@@ -31,7 +31,7 @@ public final class LogMaintenance implements Duty {
         this.diskMonitor = diskMonitor;
     }
 
-    public Bell bell() {
+    public WakeSignal bell() {
         return bell;
     }
 

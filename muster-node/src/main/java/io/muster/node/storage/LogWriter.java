@@ -1,9 +1,9 @@
 package io.muster.node.storage;
 
-import io.muster.duty.Bell;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.LogFullException;
 import io.muster.log.LogStore;
 import io.muster.node.call.LoopEvent;
@@ -40,7 +40,7 @@ public final class LogWriter implements Duty {
     private final Mailbox<LoopEvent> loop;
     private final Runnable onSegment;
     private final Consumer<LogSpace> onRoom;
-    private final Bell bell = new Bell();
+    private final WakeSignal bell = new WakeSignal();
     private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, bell);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
     private final List<Write> unit = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class LogWriter implements Duty {
         this.segments = log.stats().segments();
     }
 
-    public Bell bell() {
+    public WakeSignal bell() {
         return bell;
     }
 

@@ -13,7 +13,7 @@ import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogIdentity;
 import io.muster.log.LogStore;
-import io.muster.log.UntouchedDevice;
+import io.muster.log.ReadOnlyDevice;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
@@ -202,7 +202,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     /** Guarded twice: a storage may keep files on a device of its own, which writes. */
     private LogDevice untouched() {
-        return new UntouchedDevice(storage.files(new UntouchedDevice(directory)));
+        return new ReadOnlyDevice(storage.files(new ReadOnlyDevice(directory)));
     }
 
     private List<Finding> look() {
@@ -340,7 +340,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     /** Whether something is left of a repair that has come to its end. */
     public boolean repairedBefore() {
-        boolean begun = NodeMetadataFile.peek(new UntouchedDevice(directory))
+        boolean begun = NodeMetadataFile.peek(new ReadOnlyDevice(directory))
                 .map(NodeMetadata::quarantined)
                 .orElse(false);
         return !begun && Files.exists(directory.resolve(ASIDE + 1));

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyHaltedException;
 import io.muster.MusterConfig;
-import io.muster.duty.Bell;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
@@ -35,8 +35,8 @@ class ApplierTest {
     private final Journal journal = new Journal();
     private final GroupStateMachine state = new GroupStateMachine("g", journal);
     private final SnapshotStore store = SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 10);
-    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
-    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new Bell());
+    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new WakeSignal());
     private final ApplyProgress applyProgress = new ApplyProgress(System::nanoTime);
     private final Applier applier = new Applier(
             loop,

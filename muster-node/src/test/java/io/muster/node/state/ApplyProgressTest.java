@@ -7,8 +7,8 @@ import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.apply.Envelope;
-import io.muster.duty.Bell;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
@@ -40,8 +40,8 @@ class ApplyProgressTest {
             new MusterConfig.Snapshots(COMMANDS, 1 << 30, 4, Duration.ofHours(1), 0, 1 << 30);
 
     private final SnapshotStore store = SnapshotStore.open(new MemoryDevice(), new UUID(0, 1), 1 << 20);
-    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
-    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new Bell());
+    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 100, new WakeSignal());
     private long now;
     private long stalledMax;
     private final ApplyProgress applyProgress = new ApplyProgress(() -> now);

@@ -3,8 +3,8 @@ package io.muster.node.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterConfig;
-import io.muster.duty.Bell;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
@@ -28,9 +28,9 @@ class SnapshotSchedulerTest {
     private static final MusterConfig.Snapshots CONFIG =
             new MusterConfig.Snapshots(1_000, BYTES, 4, Duration.ofHours(1), 100, 1 << 30);
 
-    private final Bell courierBell = new Bell();
+    private final WakeSignal courierBell = new WakeSignal();
     private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, courierBell);
-    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
+    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new WakeSignal());
     private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
     private long logged;
     private long now;

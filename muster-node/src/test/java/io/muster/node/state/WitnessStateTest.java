@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
-import io.muster.duty.Bell;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.CrashDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
@@ -28,8 +28,8 @@ class WitnessStateTest {
     private static final MusterConfig.Snapshots EVERY_TEN =
             new MusterConfig.Snapshots(10, 1 << 30, 4, Duration.ofHours(1), 3, 1 << 30);
 
-    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, new Bell());
-    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new Bell());
+    private final Mailbox<SnapshotTask> snapshotWorker = new Mailbox<>(SnapshotTask.class, 16, new WakeSignal());
+    private final Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 16, new WakeSignal());
     private final SnapshotScheduler scheduler = new SnapshotScheduler(
             Snapshots.open(new CrashDevice()),
             EVERY_TEN,

@@ -2,8 +2,8 @@ package io.muster.node.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.duty.Bell;
 import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryLog;
 import io.muster.log.NoRoom;
 import io.muster.node.call.LoopEvent;
@@ -45,7 +45,7 @@ class LogWriterTest {
     @Test
     void aTurnEndsAfterOneUnitHoweverMuchIsComing() {
         BusyLog log = new BusyLog();
-        Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new Bell());
+        Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
         LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {});
         log.whileForcing = () -> {
             // bounded, so that a writer that waits for the end of the load fails instead of hanging
@@ -94,7 +94,10 @@ class LogWriterTest {
         FullLog log = new FullLog();
         List<String> told = new ArrayList<>();
         LogWriter writer = new LogWriter(
-                log, new Mailbox<>(LoopEvent.class, 100, new Bell()), () -> {}, room -> told.add(String.valueOf(room)));
+                log,
+                new Mailbox<>(LoopEvent.class, 100, new WakeSignal()),
+                () -> {},
+                room -> told.add(String.valueOf(room)));
         long second = 1_000_000_000L;
         writer.tasks().offer(new LogTask.Open(() -> unit().writes, () -> told.add("begun")));
         for (long turn = 1; turn <= 5; turn++) {

@@ -2,8 +2,8 @@ package io.muster.testing.sim;
 
 import io.muster.Consistency;
 import io.muster.MusterConfig;
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
+import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
@@ -158,7 +158,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     @Override
-    public Worker worker(Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+    public Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         SimWorker worker = new SimWorker(this, duty, bell, onFailure);
         workers.add(worker);
         if (worker.isLoop()) {

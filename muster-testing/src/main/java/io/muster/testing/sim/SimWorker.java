@@ -1,7 +1,7 @@
 package io.muster.testing.sim;
 
-import io.muster.duty.Bell;
 import io.muster.duty.Duty;
+import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.raft.InvariantViolation;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ final class SimWorker implements Worker {
 
     private final SimRun run;
     private final Duty duty;
-    private final Bell bell;
+    private final WakeSignal bell;
     private final Consumer<Throwable> onFailure;
     private final Failpoint handing;
     private final Failpoint turning;
@@ -35,7 +35,7 @@ final class SimWorker implements Worker {
     private long sleepNanos;
     private long lastTurn;
 
-    SimWorker(SimRun run, Duty duty, Bell bell, Consumer<Throwable> onFailure) {
+    SimWorker(SimRun run, Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         this.run = run;
         this.duty = duty;
         this.bell = bell;

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * {@link #sleep()}, checks its mailboxes again, waits, and calls {@link #awake()}. A producer signals after it has
  * offered work, so either the owner's last check sees the work or the producer sees the owner asleep.
  */
-public final class Bell {
+public final class WakeSignal {
     private final AtomicBoolean sleeping = new AtomicBoolean();
     private volatile @Nullable Runnable waking;
     private volatile @Nullable Thread parked;
     private volatile LongConsumer parking = nanos -> LockSupport.parkNanos(this, nanos);
 
     /** A bell that unparks the thread of {@link #ownedBy}. */
-    public Bell() {}
+    public WakeSignal() {}
 
     /**
      * Names the thread that waits.

@@ -3,11 +3,11 @@ package io.muster.codec;
 import io.muster.spi.ValueCodec;
 
 /** Encodes a type with the application's {@link ValueCodec}, storing its bytes unchanged. */
-record ForeignShape(ValueCodec<Object> codec) implements Shape<Object> {
+record ValueCodecShape(ValueCodec<Object> codec) implements Shape<Object> {
 
     @SuppressWarnings("unchecked")
     static Shape<Object> of(ValueCodec<?> codec) {
-        return new ForeignShape((ValueCodec<Object>) codec);
+        return new ValueCodecShape((ValueCodec<Object>) codec);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
  * A read-only view of a data directory. It skips the cleanup that startup would do and rejects every other change.
  * Files are opened for reading, so a copy on read-only media works.
  */
-public final class UntouchedDevice implements LogDevice {
+public final class ReadOnlyDevice implements LogDevice {
     private final LogDevice files;
 
     /**
@@ -16,7 +16,7 @@ public final class UntouchedDevice implements LogDevice {
      *
      * @param directory one that exists
      */
-    public UntouchedDevice(Path directory) {
+    public ReadOnlyDevice(Path directory) {
         this(FileDevice.reading(directory));
     }
 
@@ -25,7 +25,7 @@ public final class UntouchedDevice implements LogDevice {
      *
      * @param files never written through this one
      */
-    public UntouchedDevice(LogDevice files) {
+    public ReadOnlyDevice(LogDevice files) {
         this.files = files;
     }
 

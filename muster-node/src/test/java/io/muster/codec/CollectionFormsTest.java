@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Collections that a write has made come back as what they were: the next write may rely on it. */
-class FormsTest {
+class CollectionFormsTest {
     record Book(Map<Long, String> bids, Map<Long, String> asks) {}
 
     /** A class with an order of its own. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Prefetches the elements of a collection in batches before they are encoded. Encoding a large collection is dominated
  * by cache misses; overlapping them cuts the time for a million entries almost in half.
  */
-final class Elements {
+final class ElementPrefetcher {
     private static final int AT_ONCE = 128;
     private static final int ROOM_MAX = 4 << 10;
 
@@ -22,7 +22,7 @@ final class Elements {
      * @param places how many objects it holds; a map has two for each entry
      * @param sorted how many elements or entries {@link #sort} will put in order; 0 if they stay as they come
      */
-    Elements(long places, int sorted) {
+    ElementPrefetcher(long places, int sorted) {
         gathered = new @Nullable Object[(int) Math.max(2, Math.min(AT_ONCE, places))];
         begins = new int[sorted];
     }

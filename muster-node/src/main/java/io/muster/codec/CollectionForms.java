@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Collections of other classes and immutable collections have no form either. Other comparators cannot be encoded;
  * they are restored only if a constructor creates them.
  */
-final class Forms {
+final class CollectionForms {
     private static final Map<String, Containers.Kind<Collection<Object>>> COLLECTIONS = new HashMap<>();
     private static final Map<String, Containers.Kind<Map<Object, Object>>> MAPS = new HashMap<>();
     private static final byte[] ONE_PAIR = {(byte) 0x81};
@@ -81,7 +81,7 @@ final class Forms {
         Containers.MAPS.values().forEach(kind -> MAPS.put(kind.type().getSimpleName(), kind));
     }
 
-    private Forms() {}
+    private CollectionForms() {}
 
     /** Opens a collection of which the reader would make another one. */
     static void begin(Packer out, Collection<Object> value, @Nullable Object made, Class<?> usual) {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a segment's {@link Footer} batch by batch, within the space reserved for it. */
-final class FooterDraft {
+final class FooterBuilder {
     /** A group's last stretch, which may still grow. */
     private static final class Open {
         int at;
@@ -27,7 +27,7 @@ final class FooterDraft {
     private final TreeMap<Integer, ByteBuffer> hardStates = new TreeMap<>();
     private int left;
 
-    FooterDraft(SegmentHeader segment) {
+    FooterBuilder(SegmentHeader segment) {
         this.segment = segment;
         this.left = segment.bytes() - segment.limit() - Footer.HEADER;
         this.stretches = ByteBuffer.allocate(left);

@@ -13,12 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class UntouchedDeviceTest {
+class ReadOnlyDeviceTest {
     @Test
     void filesCanBeReadAndInNoWayChanged(@TempDir Path directory) throws IOException {
         byte[] content = {1, 2, 3};
         Files.write(directory.resolve("file"), content);
-        LogDevice device = new UntouchedDevice(directory);
+        LogDevice device = new ReadOnlyDevice(directory);
         assertThrows(UnsupportedOperationException.class, () -> device.create("other", 1));
         assertThrows(UnsupportedOperationException.class, () -> device.rename("file", "other"));
         device.delete("file");

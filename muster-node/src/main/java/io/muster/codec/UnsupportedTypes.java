@@ -11,10 +11,10 @@ import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
 /** The types that are deliberately unsupported, each with a recommended alternative. */
-final class Refusals {
+final class UnsupportedTypes {
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
 
-    private Refusals() {}
+    private UnsupportedTypes() {}
 
     /** Why a type is unsupported, and what to use instead. */
     record Refusal(CodecProblem.Kind kind, String reason, String advice) {}
