@@ -271,7 +271,9 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         follower.disk.room(BYTES - 1);
         follower.offer(leader, 1, mark);
         run(1000);
-        assertTrue(follower.news.getLast().contains("the snapshot needs 2030 bytes and 2029 are left"), follower.news::toString);
+        assertTrue(
+                follower.news.getLast().contains("the snapshot needs 2030 bytes and 2029 are left"),
+                follower.news::toString);
         follower.disk.room(BYTES);
         follower.offer(leader, 1, mark);
         run(1000);
