@@ -444,6 +444,7 @@ public final class ConfigKeys {
             HEALTH_READINESS,
             HEALTH_MAX_LAG,
             HEALTH_STUCK_AFTER,
+            MembershipKeys.DIVERGENCE,
             SHUTDOWN_TIMEOUT,
             CONFIG_UNKNOWN,
             TLS_MODE);

@@ -297,7 +297,9 @@ final class ConfigReader {
         return new MusterConfig.Health(
                 MusterConfig.Readiness.valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_')),
                 values.duration(ConfigKeys.HEALTH_MAX_LAG),
-                values.duration(ConfigKeys.HEALTH_STUCK_AFTER));
+                values.duration(ConfigKeys.HEALTH_STUCK_AFTER),
+                MusterConfig.Divergence.valueOf(
+                        values.choice(MembershipKeys.DIVERGENCE).toUpperCase(Locale.ROOT)));
     }
 
     private Map<String, String> beans() {

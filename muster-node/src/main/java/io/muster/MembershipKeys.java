@@ -63,6 +63,15 @@ final class MembershipKeys {
             "Minimum voters kept when dead members are removed. With three voters, a dead one is"
                     + " removed only after a replacement has joined.");
 
+    /** {@code muster.divergence}. */
+    static final ConfigKeys.Key DIVERGENCE = choice(
+            "muster.divergence",
+            ConfigKeys.Default.of("repair"),
+            "What a replica does when its state differs from the majority's: `repair` reinstalls the"
+                    + " majority's snapshot, `report` only reports the difference.",
+            "repair",
+            "report");
+
     /** {@code muster.leadership.preference}. */
     static final ConfigKeys.Key LEADERSHIP_PREFERENCE = choice(
             "muster.leadership.preference",

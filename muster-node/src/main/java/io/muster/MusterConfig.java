@@ -379,6 +379,26 @@ public record MusterConfig(
      * @param readiness the readiness criteria
      * @param maxLag how long the applied state may lag behind the leader's commit index
      * @param stuckAfter how long the event loop, log or applier may make no progress before liveness fails
+     * @param divergence what a replica does when its state differs from the majority's
      */
-    public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {}
+    public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter, Divergence divergence) {
+        /**
+         * Creates criteria with {@link Divergence#REPAIR}.
+         *
+         * @param readiness the readiness criteria
+         * @param maxLag how long the applied state may lag behind the leader's commit index
+         * @param stuckAfter how long a thread may make no progress before liveness fails
+         */
+        public Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {
+            this(readiness, maxLag, stuckAfter, Divergence.REPAIR);
+        }
+    }
+
+    /** What a replica does when its state differs from the majority's. */
+    public enum Divergence {
+        /** It becomes unready, serves no reads and reinstalls the majority's snapshot. */
+        REPAIR,
+        /** It only reports the difference. */
+        REPORT
+    }
 }

@@ -112,6 +112,7 @@ class MusterConfigTest {
                 Map.entry("muster.health.readiness", "quorum"),
                 Map.entry("muster.health.max-lag", "3s"),
                 Map.entry("muster.health.stuck-after", "33s"),
+                Map.entry("muster.divergence", "report"),
                 Map.entry("muster.shutdown.timeout", "12s"),
                 Map.entry("muster.config.unknown", "warn"),
                 Map.entry("muster.tls.mode", "off")));
@@ -186,7 +187,11 @@ class MusterConfigTest {
                         Duration.ofMinutes(9), Duration.ofHours(10), 1234, MusterConfig.SessionText.COOKIE),
                 config.sessions());
         assertEquals(
-                new MusterConfig.Health(MusterConfig.Readiness.QUORUM, Duration.ofSeconds(3), Duration.ofSeconds(33)),
+                new MusterConfig.Health(
+                        MusterConfig.Readiness.QUORUM,
+                        Duration.ofSeconds(3),
+                        Duration.ofSeconds(33),
+                        MusterConfig.Divergence.REPORT),
                 config.health());
         assertEquals(Duration.ofSeconds(12), config.shutdownTimeout());
     }
