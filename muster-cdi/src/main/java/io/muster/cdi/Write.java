@@ -7,11 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method that changes the state of a {@link Replicated} bean.
+ * Marks a method that changes the state of a {@link Replicated} bean.
  *
- * <p>One call is one entry in the log and runs exactly once on each replica, so it must be deterministic: no clock, no
- * randomness, no I/O, no iteration in hash order; see {@link Deterministic}. What it returns or throws on the replicas
- * is what the caller gets, on whichever node the call was made. Arguments and results are copied, never shared.
+ * <p>Each call becomes one log entry and runs exactly once on each replica. The method must therefore be deterministic:
+ * it must not use the system clock, randomness, I/O or hash iteration order; see {@link Deterministic}. The caller
+ * receives the method's result or exception, on whichever node the call was made. Arguments and results are copied,
+ * never shared.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -19,20 +20,24 @@ import java.lang.annotation.Target;
 public @interface Write {
 
     /**
-     * Stable id of the command inside the bean; empty means name and parameter types, such as {@code
-     * receive(String,int)}.
+     * The stable id of the command within the bean. The default is the method name with its parameter types, such as
+     * {@code receive(String,int)}.
      */
     String id() default "";
 
-    /** Older ids that this method still answers for, so that entries already in the log can be replayed. */
+    /** Earlier ids of this method, so that existing log entries can be replayed. */
     String[] formerly() default {};
 
     /**
-     * Deadline of the call with forwarding and retries, for example {@code "2s"}, {@code "300ms"} or {@code "PT2S"};
-     * empty means {@code muster.write.timeout}. The key {@code muster.bean.<Bean>.<method>.timeout} overrides it.
+     * The timeout of the call, including forwarding and retries, for example {@code "2s"}, {@code "300ms"} or
+     * {@code "PT2S"}. The default is {@code muster.write.timeout}. The key {@code muster.bean.<Bean>.<method>.timeout}
+     * overrides this value.
      */
     String timeout() default "";
 
-    /** Whether a follower hands the call to the leader; if not, it fails there with {@code NotLeaderException}. */
+    /**
+     * Whether a follower forwards the call to the leader. If false, a call on a follower throws
+     * {@code NotLeaderException}.
+     */
     boolean forward() default true;
 }

@@ -103,7 +103,7 @@ class CallsTest {
     void randomnessIsForWritesOnly() {
         assertTrue(stock.draw() != stock.draw());
         IllegalStateException thrown = assertThrows(IllegalStateException.class, () -> stock.drawInRead());
-        assertTrue(thrown.toString().contains("a read gives other answers on each node"), thrown::toString);
+        assertTrue(thrown.toString().contains("a read would return different values on each node"), thrown::toString);
     }
 
     @Test

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a failure of ours looks like in HTTP. Apart from the mapper, since nothing here needs a REST runtime.
+ * The HTTP response for a {@link MusterException}. It is separate from the mapper because it needs no REST runtime.
  *
  * @param status the status code
- * @param headers what to set besides the body
+ * @param headers the response headers
  * @param body {@code {"code","outcome","message","commandId"}}
  */
 record ErrorAnswer(int status, Map<String, String> headers, String body) {

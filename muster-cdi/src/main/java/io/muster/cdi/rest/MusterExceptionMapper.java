@@ -8,16 +8,16 @@ import jakarta.ws.rs.ext.ExceptionMapper;
 import jakarta.ws.rs.ext.Provider;
 
 /**
- * Answers failures of Muster: 503 with {@code Retry-After} where a retry helps, 504 where the outcome is not known,
- * 409, 413, 400 and 500 where the call itself is wrong. Exceptions of the application are left to its own mappers.
+ * Maps a {@link MusterException} to an HTTP response: 503 with {@code Retry-After} if a retry can succeed, 504 if the
+ * outcome is unknown, and 400, 404, 409, 413 or 500 otherwise. Application exceptions are left to the application's
+ * mappers.
  *
- * <p>Found by runtimes that collect providers from beans or class files; an application that lists its classes lists
- * this one too.
+ * <p>Runtimes that scan for providers find this class. An application that lists its classes must include it.
  */
 @Provider
 @Dependent // made at the start: the first failure may come when the container stops
 public class MusterExceptionMapper implements ExceptionMapper<MusterException> {
-    /** Made by the container. */
+    /** Creates the mapper; called by the container. */
     public MusterExceptionMapper() {}
 
     @Override

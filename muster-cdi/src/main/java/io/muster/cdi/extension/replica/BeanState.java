@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one plain instance, written and read: its fields, and what its own methods carry beside them.
+ * Saves and restores the state of one replica instance: its fields and the parts that its {@code @Snapshot} method
+ * writes.
  *
  * <pre>
  *  int form, fields         form 1: by field
@@ -44,10 +45,9 @@ final class BeanState {
     }
 
     /**
-     * The state of a bean as its constructor made it.
+     * Creates the state of a newly constructed bean, and checks that it can be saved and restored.
      *
-     * @throws DeploymentRejectedException if the bean cannot read what it writes: better now than when there is a state
-     *     to lose
+     * @throws DeploymentRejectedException if the bean cannot read what it writes
      */
     static BeanState of(ReplicatedBean<?> bean, Object instance) {
         try {
@@ -72,14 +72,14 @@ final class BeanState {
         long form = in.integer();
         if (form != BY_FIELD && form != WITH_PARTS) {
             throw new IllegalStateException("bean " + name + " was saved in form " + form
-                    + ", which this version does not know: upgrade muster-cdi");
+                    + ", which this version does not support: upgrade muster-cdi");
         }
         fields.read(in);
         if (own != null) {
             // an older build has written none: what the method makes of the other fields is made all the same
             load(form == WITH_PARTS ? in : new Unpacker(blank));
         } else if (form == WITH_PARTS && !in.nil()) {
-            throw new IllegalStateException("bean " + name + " holds what a @Snapshot method has written, and this"
+            throw new IllegalStateException("bean " + name + " contains data written by a @Snapshot method, but this"
                     + " build has no @Restore that reads it: deploy one that does");
         }
     }

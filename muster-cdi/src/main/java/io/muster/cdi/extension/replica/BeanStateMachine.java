@@ -22,21 +22,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated beans of one group as one state machine: decodes a command, invokes the plain instance, encodes what
- * it returned or threw.
+ * The state machine formed by the replicated beans of one group. It decodes a command, invokes the replica instance and
+ * encodes the result or exception.
  *
- * <p>On the applier only, except for {@link #lastTime()}, which reads ask under the shared lock. An exception of the
- * bean is a result. An {@code Error}, or a command that this build does not know, is not: it is thrown on and halts
- * this replica, since a replica that skips or guesses is a replica that differs. Bytes that no build can have written
- * are refused, on every replica alike.
+ * <p>It is confined to the applier, except for {@link #lastTime()}, which reads call under the shared lock. An
+ * exception from a bean is a result. An {@code Error} or an unknown command halts this replica, because skipping it
+ * would make the replica diverge. Every replica rejects malformed commands in the same way.
  *
  * <pre>
  * state = int form, int log time in ms, str "", int count, (str command), ...
  *         (str bean name, state of the bean), ... nil
  * </pre>
  *
- * <p>That is MessagePack; see {@link BeanState}. The commands are those that were ever applied. A build that lacks one
- * of them is an older one, and would drop what only the newer ones keep: so it takes no such state.
+ * <p>The encoding is MessagePack; see {@link BeanState}. The state lists every command that was ever applied. A build
+ * that lacks one of them is older and could drop state, so it refuses the snapshot.
  */
 public final class BeanStateMachine implements CommandHandler {
     /** Of what is written here; a time was the first number once. */
@@ -84,7 +83,8 @@ public final class BeanStateMachine implements CommandHandler {
         } catch (Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException(method.where() + " threw what is neither exception nor error", e);
+            throw new IllegalStateException(
+                    method.where() + " threw a Throwable that is neither an Exception nor an Error", e);
         }
     }
 
@@ -186,9 +186,10 @@ public final class BeanStateMachine implements CommandHandler {
                 continue;
             }
             if (state == null) {
-                throw new IllegalStateException("it holds a bean " + name
+                throw new IllegalStateException("it contains a bean " + name
                         + ", which this build does not have. Deploy the"
-                        + " build that wrote it, or name the class that took its place @Replicated(\"" + name + "\")");
+                        + " build that wrote it, or annotate the class that replaces it with @Replicated(\"" + name
+                        + "\")");
             }
             state.read(in);
         }
@@ -203,7 +204,7 @@ public final class BeanStateMachine implements CommandHandler {
             int number = table.number(name);
             if (!known.contains(number)) {
                 int dot = name.indexOf('.');
-                throw new IllegalStateException("it holds what " + name + " has done, "
+                throw new IllegalStateException("it contains changes made by " + name + ", "
                         + table.unknown(name.substring(0, dot), name.substring(dot + 1)));
             }
             applied.put(number, name);

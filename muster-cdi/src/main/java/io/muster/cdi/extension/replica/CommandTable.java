@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All writes of one group by bean name and command id, and the form of their commands. Immutable.
+ * The write methods of one group by bean name and command id, and the encoding of their commands. Immutable.
  *
  * <pre>
  * command = [bean name, command id, arguments]      MessagePack, an array of three
@@ -37,10 +37,10 @@ public final class CommandTable {
     }
 
     /**
-     * A write and the bean that it belongs to.
+     * A write method and its bean.
      *
-     * @param name as {@link #name} tells it
-     * @param number as {@link #number} tells it
+     * @param name see {@link #name}
+     * @param number see {@link #number}
      */
     record Command(ReplicatedBean<?> bean, WriteMethod method, String name, int number) {}
 
@@ -116,8 +116,8 @@ public final class CommandTable {
         boolean known = commands.keySet().stream().anyMatch(key -> key.bean().equals(bean));
         return "which this build does not know: deploy the build that wrote it, or "
                 + (known
-                        ? "give the method that took its place @Write(formerly = \"" + id + "\")"
-                        : "name the class that took its place @Replicated(\"" + bean + "\")");
+                        ? "annotate the method that replaces it with @Write(formerly = \"" + id + "\")"
+                        : "annotate the class that replaces it with @Replicated(\"" + bean + "\")");
     }
 
     private static Key key(Unpacker in) {

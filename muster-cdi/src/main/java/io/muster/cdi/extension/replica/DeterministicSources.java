@@ -9,11 +9,14 @@ import java.time.ZoneOffset;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** The sources behind {@code @Deterministic}: each asks the {@link ReplicaScope} of the calling thread at every use. */
+/**
+ * The implementations of {@code @Deterministic} beans. Each consults the calling thread's {@link ReplicaScope} on every
+ * use.
+ */
 public final class DeterministicSources {
     private DeterministicSources() {}
 
-    /** Log time inside a turn, system time elsewhere. */
+    /** A clock that returns log time inside a replicated bean and system time elsewhere. */
     public static final class LogClock extends Clock {
         private final ZoneId zone;
 
@@ -42,7 +45,7 @@ public final class DeterministicSources {
         }
     }
 
-    /** Seeded by group and index while a write is applied, refused elsewhere. */
+    /** A generator seeded by group and index. It works only while a write is applied. */
     public static final class LogRandom implements RandomGenerator {
         @Override
         public long nextLong() {
@@ -52,7 +55,7 @@ public final class DeterministicSources {
         }
     }
 
-    /** The context of the entry that is applied, for beans that inject it instead of taking it as a parameter. */
+    /** An injectable context that delegates to that of the entry being applied. */
     public static final class CurrentContext implements ApplyContext {
         private static ApplyContext now() {
             return ReplicaScope.applying("ApplyContext");

@@ -17,14 +17,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that apply works on, one for each replicated bean: made and injected by the container, but wrapped by
- * nobody. Made and destroyed by the thread that starts and stops; read by all.
+ * The instances that commands are applied to, one for each replicated bean. The container creates and injects them
+ * without proxies or interceptors. The lifecycle thread creates and destroys them; any thread may look them up.
  */
 public final class ReplicaInstances {
     private final Map<ReplicatedBean<?>, Made<?>> made = new LinkedHashMap<>();
     private final IdentityHashMap<Object, ReplicatedBean<?>> byInstance = new IdentityHashMap<>();
 
-    /** One instance, and what is needed to end it. */
+    /** An instance and the container objects needed to destroy it. */
     private record Made<T>(
             InjectionTarget<T> target, CreationalContext<T> context, T instance, Map<Field, Class<?>> neighbours) {
         static <T> Made<T> of(ReplicatedBean<T> bean, UninterceptedType<T> view, BeanManager container) {

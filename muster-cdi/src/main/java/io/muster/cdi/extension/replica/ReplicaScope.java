@@ -5,22 +5,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the current thread does inside a group: it applies an entry, or it reads under the shared lock.
+ * Marks the current thread as applying an entry of a group, or as reading under the group's shared lock.
  *
- * <p>Bound to the thread for exactly that long and never inherited. The router needs it to tell a call that comes out
- * of an apply, which must be a plain call, from a call of a user; deterministic sources read time and randomness from
- * it.
+ * <p>The scope is thread-local and never inherited. The router uses it to recognize nested calls, which it invokes
+ * directly. The deterministic sources take time and randomness from it.
  *
- * @param node whose turn it is; several deployments may share a process
+ * @param node the owning node; several deployments may share a process
  * @param group name of the group
- * @param context context of the entry that is applied; null in a read
- * @param time log time of that entry; in a read, of the last applied one
+ * @param context context of the entry being applied; null in a read
+ * @param time log time of that entry; in a read, of the last applied entry
  */
 public record ReplicaScope(
         Object node, String group, @Nullable ApplyContext context, Instant time) {
     private static final ThreadLocal<@Nullable ReplicaScope> CURRENT = new ThreadLocal<>();
 
-    /** What a turn does. */
+    /** The code that runs in a scope. */
     @FunctionalInterface
     public interface Body {
         @Nullable
@@ -60,7 +59,7 @@ public record ReplicaScope(
             throw new IllegalStateException(what + " works only while a @Write is applied: "
                     + (turn == null
                             ? "this is not inside a replicated bean"
-                            : "a read gives other answers on each node"));
+                            : "a read would return different values on each node"));
         }
         return context;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write gave, as bytes in the session table and on the wire.
+ * Encodes the result or exception of a write for the session table and the wire.
  *
  * <pre>
  * outcome = 0, value by the codec of the result type (nothing for void)
@@ -26,7 +26,7 @@ public final class ResultCodec {
 
     private ResultCodec() {}
 
-    /** Says in the stack trace of a rebuilt exception where the original was thrown. */
+    /** A suppressed exception that shows where the original of a rebuilt exception was thrown. */
     static final class AppliedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -35,7 +35,7 @@ public final class ResultCodec {
         }
     }
 
-    /** An asynchronous write whose stage was not complete when it returned: its result would depend on timing. */
+    /** The result of an asynchronous write that returned an incomplete stage, whose value would depend on timing. */
     public static final class IncompleteStageException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated class as the container has to see it to make a plain instance: without interceptors, and without the
- * fields for other replicated beans, which get the plain instances of those from us. If these were beans, whoever looks
- * for all beans of a type would find them beside their facades, and change one replica only.
+ * A view of a replicated class from which the container creates a replica instance. It hides interceptors and the
+ * fields that refer to other replicated beans; {@link ReplicaInstances} sets those fields. Replica instances are not
+ * beans, because a lookup by type would otherwise find them and could change a single replica.
  *
- * <p>Why hidden: for a type with interceptor bindings a container expects a subclass of its own, and Weld then silently
- * skips {@code @PostConstruct} of the instance that it made.
+ * <p>Interceptor bindings are hidden because Weld expects its own subclass for a type that has them, and silently skips
+ * {@code @PostConstruct} on a plain instance.
  *
  * @param <T> the class
  */

@@ -323,8 +323,9 @@ class BeanStateTest {
         UnreadableStateException missed = assertThrows(UnreadableStateException.class, () -> loaded(bytes, one));
         assertTrue(
                 String.valueOf(missed.getMessage())
-                        .startsWith("unreadable state: section handler: it holds a bean Shop, which this build does not"
-                                + " have"),
+                        .startsWith(
+                                "unreadable state: section handler: it contains a bean Shop, which this build does not"
+                                        + " have"),
                 missed::toString);
     }
 }
