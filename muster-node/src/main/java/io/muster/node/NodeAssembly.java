@@ -31,7 +31,6 @@ import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.AddressBook;
-import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
@@ -56,15 +55,12 @@ import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.transport.CannotListenException;
-import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.LinkBounds;
 import io.muster.transport.LinkTiming;
 import io.muster.transport.LocalNode;
-import io.muster.transport.NioTransport;
 import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
-import io.muster.transport.TransportStats;
 import io.muster.wire.ClusterId;
 import io.muster.wire.HandshakeInfo;
 import java.lang.System.Logger;
@@ -74,15 +70,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -353,9 +346,7 @@ public final class NodeAssembly {
                 new NodeSupervisor(context, transport, addresses, discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
         NodeThreads threads = threads(life, loop, storage, context, ids.values());
-        long silence = clock.silence(config.timing());
-        FailureDetector failureDetector = new FailureDetector(context.self(), silence, life);
-        StatusView view = new StatusView(context, failureDetector, clock, health, threads);
+        StatusView view = new StatusView(context, clock, health, threads);
         GroupFactory maker = new GroupFactory(
                 ids.size(), clock, admission, events, environment, random, health, context, loop, view);
         Map<String, LocalGroup> units = new LinkedHashMap<>();
@@ -385,12 +376,12 @@ public final class NodeAssembly {
                 storage.log(),
                 metadata,
                 storage.release(),
-                gauges(transport, failureDetector),
                 environment);
         metadata.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
-        life.begin(parts, failureDetector, keeper(maker, table, storage));
-        RunningNode node = new NodeRuntime(parts, loop.requests());
+        life.begin(parts, keeper(maker, table, storage));
+        RunningNode node = new NodeRuntime(
+                parts, loop.requests(), new MetricsCollector(parts, transport, context.failureDetector()));
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;
@@ -481,46 +472,5 @@ public final class NodeAssembly {
 
     private static List<String> names(KnownMembers knownMembers) {
         return knownMembers.members().values().stream().map(MemberInfo::id).toList();
-    }
-
-    private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector failureDetector) {
-        Map<String, LongSupplier> gauges = new TreeMap<>();
-        gauges.put("muster_members_healthy", failureDetector::reached);
-        if (transport instanceof NioTransport sockets) {
-            TransportStats stats = sockets.stats();
-            gauges.put("muster_transport_connections", stats::open);
-            gauges.put(
-                    "muster_transport_messages_total{dir=\"in\",lane=\"control\"}",
-                    () -> stats.count(TransportStats.Counter.MESSAGES_IN));
-            gauges.put(
-                    "muster_transport_messages_total{dir=\"out\",lane=\"control\"}",
-                    () -> stats.count(TransportStats.Counter.MESSAGES_OUT));
-            gauges.put(
-                    "muster_transport_messages_total{dir=\"in\",lane=\"bulk\"}",
-                    () -> stats.count(TransportStats.Counter.CALLS_IN));
-            gauges.put(
-                    "muster_transport_messages_total{dir=\"out\",lane=\"bulk\"}",
-                    () -> stats.count(TransportStats.Counter.CALLS_OUT));
-            gauges.put("muster_transport_bytes_total{dir=\"in\"}", () -> stats.count(TransportStats.Counter.BYTES_IN));
-            gauges.put(
-                    "muster_transport_bytes_total{dir=\"out\"}", () -> stats.count(TransportStats.Counter.BYTES_OUT));
-            for (TransportStats.Counter counter : List.of(
-                    TransportStats.Counter.ACCEPTED,
-                    TransportStats.Counter.ESTABLISHED,
-                    TransportStats.Counter.DROPPED_UNCONNECTED,
-                    TransportStats.Counter.DROPPED_FULL,
-                    TransportStats.Counter.DROPPED_TOO_LARGE,
-                    TransportStats.Counter.PAUSED,
-                    TransportStats.Counter.ACCEPT_FAILURES)) {
-                String name = counter.name().toLowerCase(Locale.ROOT);
-                gauges.put("muster_transport_" + name + "_total", () -> stats.count(counter));
-            }
-            for (DisconnectReason reason : DisconnectReason.values()) {
-                String label = "{reason=\"" + reason.name().toLowerCase(Locale.ROOT) + "\"}";
-                gauges.put("muster_transport_disconnects_total" + label, () -> stats.disconnects(reason));
-                gauges.put("muster_handshake_refused_total" + label, () -> stats.refusals(reason));
-            }
-        }
-        return gauges;
     }
 }

@@ -6,21 +6,27 @@ import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.duty.Mailbox;
+import io.muster.duty.Worker;
 import io.muster.node.call.Request;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.NodeThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.state.Applier;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -32,14 +38,18 @@ final class NodeRuntime implements RunningNode {
     /** Part of the time of a stop that is spent on calls that are still under way. */
     private static final double DRAIN = 0.7;
 
+    private static final long LOOK_NANOS = 1_000_000;
+
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
+    private final MetricsCollector metrics;
     private final NodeHealth health;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    NodeRuntime(NodeComponents parts, Mailbox<Request> loop) {
+    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, MetricsCollector metrics) {
         this.parts = parts;
+        this.metrics = metrics;
         this.loop = loop;
         this.administration = new Administrator(parts, loop);
         this.health = parts.health();
@@ -115,7 +125,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public SortedMap<String, Long> metrics() {
-        return parts.metrics();
+        return metrics.collect();
     }
 
     @Override
@@ -138,7 +148,7 @@ final class NodeRuntime implements RunningNode {
             // calls that were accepted: of callers here, and of other nodes if this one leads
             await(this::busy, drained);
         }
-        parts.close(deadline);
+        stopThreads(deadline);
         health.stopped();
         parts.groups().values().forEach(unit -> unit.watches().close(health.refusal(null)));
         LOG.log(Level.INFO, () -> "node " + id() + " has stopped");
@@ -196,7 +206,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private void await(BooleanSupplier busy, long until) {
-        parts.await(() -> busy.getAsBoolean() && health.failure() == null, until);
+        pollUntil(() -> busy.getAsBoolean() && health.failure() == null, until);
     }
 
     private boolean busy() {
@@ -206,5 +216,62 @@ final class NodeRuntime implements RunningNode {
             }
         }
         return parts.admission().calls() > 0;
+    }
+
+    /** Stops the threads, the loop first. The directory is released when the last thread that writes there ends. */
+    private void stopThreads(long deadline) {
+        NodeThreads threads = parts.threads();
+        NodeMetadataWriter metadata = parts.metadata();
+        threads.loop().stop();
+        var unusedLoop = end(threads.loop(), "muster-loop", deadline);
+        threads.appliers().forEach(Worker::stop);
+        threads.maintenance().stop();
+        threads.snapshotWorker().stop();
+        threads.log().stop();
+        List<CompletableFuture<?>> writers = new ArrayList<>();
+
+        writers.add(end(threads.log(), "muster-log", deadline));
+        writers.add(end(threads.maintenance(), "muster-bg", deadline));
+        writers.add(end(threads.snapshotWorker(), "muster-courier", deadline));
+        threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
+        pollUntil(() -> !metadata.isDurable() && health.failure() == null, deadline);
+        CompletableFuture<?> page = metadata.close();
+        pollUntil(() -> !page.isDone(), deadline);
+        if (!page.isDone()) {
+            leftBehind("muster-diary");
+        }
+        writers.add(page);
+        CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
+        if (all.isDone()) {
+            parts.release().run();
+        } else {
+            var unused = all.thenRun(parts.release());
+        }
+    }
+
+    private CompletableFuture<?> end(Worker thread, String name, long deadline) {
+        if (!thread.join(Math.max(LOOK_NANOS, deadline - parts.environment().nanoTime()))) {
+            leftBehind(name);
+        }
+        return thread.ended();
+    }
+
+    private static void leftBehind(String name) {
+        LOG.log(
+                Level.WARNING,
+                () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it keeps running");
+    }
+
+    /** Waits on the stopping thread while the condition holds, until a deadline. */
+    private void pollUntil(BooleanSupplier busy, long until) {
+        // a stop in order is worth its time also to a thread that was interrupted, but must not spin for it
+        boolean interrupted = Thread.interrupted();
+        while (busy.getAsBoolean() && until - parts.environment().nanoTime() > 0) {
+            parts.environment().park(this, LOOK_NANOS);
+            interrupted |= Thread.interrupted();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -6,7 +6,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
-import io.muster.node.client.StatusView;
+import io.muster.node.client.Readiness;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,7 +66,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private Iterator<Map.Entry<String, LocalGroup>> looks = Collections.emptyIterator();
     private final PeerAdmission peerAdmission;
     private @Nullable NodeComponents parts;
-    private @Nullable FailureDetector failureDetector;
+    private final FailureDetector failureDetector;
     private @Nullable GroupReconciler keeper;
 
     NodeSupervisor(
@@ -78,6 +79,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             EventHub events) {
         this.config = context.config();
         this.peerAdmission = context.peerAdmission();
+        this.failureDetector = context.failureDetector();
         this.transport = transport;
         this.addresses = addresses;
         this.discovery = discovery;
@@ -87,27 +89,26 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     }
 
     /** Told before the threads start; the keeper is null if no groups can be created. */
-    void begin(NodeComponents all, FailureDetector peers, @Nullable GroupReconciler groups) {
+    void begin(NodeComponents all, @Nullable GroupReconciler groups) {
         parts = all;
         keeper = groups;
-        failureDetector = peers;
-        follow(all, peers, 0);
+        follow(all, 0);
     }
 
     /** Looks up who the members are now, and connects with them. */
-    private void follow(NodeComponents all, FailureDetector peers, long now) {
+    private void follow(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
                         .map(unit -> unit.driver().snapshot().status().membership())
                         .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
-        peers.follow(all.knownMembers().members().keySet());
+        failureDetector.follow(all.knownMembers().members().keySet(), this);
     }
 
     @Override
     public void ticked(long now) {
-        if (parts != null && failureDetector != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
-            follow(parts, failureDetector, now);
+        if (parts != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
+            follow(parts, now);
             // all groups are asked: while one after the other changes, that must not be all that this node does
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
@@ -120,9 +121,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         if (book != null) {
             transport.peers(book);
         }
-        if (failureDetector != null) {
-            failureDetector.tick(transport, now);
-        }
+        failureDetector.tick(now, this);
         if (keeper != null) {
             keeper.tick(now);
         }
@@ -145,7 +144,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         if (found != null) {
             addresses.lookedUp(found);
         }
-        if (failureDetector != null && (found != null || !refreshed || nextRefresh - now <= 0)) {
+        if (found != null || !refreshed || nextRefresh - now <= 0) {
             if (refreshed) {
                 addresses.askSilent(failureDetector::alive);
             }
@@ -181,14 +180,15 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         unit.watches().look();
         PublishedStatus seen = unit.driver().snapshot();
         if (health.room() == LogSpace.NONE) {
-            unit.driver().coordinator().stepAside(seen.status());
+            unit.driver().coordinator().placement().stepAside(seen.status());
         }
         unit.driver().quorum(parts.view().quorum(seen, now));
-        String reason = parts.view().reason(seen, unit.state(), now);
+        Readiness.Reason unready = parts.view().readiness(seen, unit.state(), now);
+        String reason = unready == null ? null : unready.toString();
         String before = reasons.put(name, reason == null ? "" : reason);
         long term = seen.status().term();
         boolean wasReady = "".equals(before);
-        if (reason != null && reason.startsWith(StatusView.NOBODY_LEADS) && !reason.equals(before)) {
+        if (unready != null && unready.code().equals(Readiness.NO_ELIGIBLE_LEADER) && !Objects.equals(reason, before)) {
             LOG.log(Level.WARNING, reason);
         }
         if (reason == null && !wasReady) {

@@ -5,7 +5,6 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.duty.Worker;
-import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.env.TickClock;
@@ -13,13 +12,10 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
-import io.muster.node.peer.PeerAttributes;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
-import io.muster.raft.quorum.Electorate;
-import io.muster.raft.quorum.VoterSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,27 +31,21 @@ public final class StatusView {
     /** A member is behind if it lacks more entries than are usually on their way. */
     private static final long LAG_ENTRIES = 1024;
 
-    /** Code of the reason that only another configuration can mend. */
-    public static final String NOBODY_LEADS = "MUSTER-0605";
-
     private final NodeContext context;
     private final MusterConfig config;
     private final long self;
     private final FailureDetector failureDetector;
+    private final Readiness readiness;
     private final TickClock clock;
     private final NodeHealth node;
     private final NodeThreads threads;
 
-    public StatusView(
-            NodeContext context,
-            FailureDetector failureDetector,
-            TickClock clock,
-            NodeHealth node,
-            NodeThreads threads) {
+    public StatusView(NodeContext context, TickClock clock, NodeHealth node, NodeThreads threads) {
         this.context = context;
         this.config = context.config();
         this.self = context.self();
-        this.failureDetector = failureDetector;
+        this.failureDetector = context.failureDetector();
+        this.readiness = new Readiness(context, node);
         this.clock = clock;
         this.node = node;
         this.threads = threads;
@@ -115,102 +105,16 @@ public final class StatusView {
         return level ? 0 : Math.max(0, now - seen.lag().since()) / 1_000_000;
     }
 
-    /** Why this node is not ready by the configured standard; null if it is. */
-    public @Nullable String reason(PublishedStatus seen, GroupStateMachine state, long now) {
-        MusterConfig.Readiness standard = config.health().readiness();
-        String failure = node.failure();
-        if (failure != null) {
-            return failure;
-        }
-        switch (node.phase()) {
-            case STARTING -> {
-                return "MUSTER-0103 this node is starting";
-            }
-            case STOPPING, STOPPED -> {
-                return "MUSTER-0103 this node stops";
-            }
-            case RECOVERING, RUNNING, HALTED -> {
-                // judged below
-            }
-        }
-        String noSegment = node.noSegment();
-        if (noSegment != null) {
-            return noSegment;
-        }
-        if (node.room() == LogSpace.NONE) {
-            return "MUSTER-0201 the disk was full, and the log of this node has not gone on yet";
-        }
-        String rejectionReason = context.peerAdmission().rejectionReason();
-        if (rejectionReason != null && (context.peerAdmission().quarantined() || !quorum(seen, now))) {
-            return rejectionReason;
-        }
-        Membership group = seen.status().membership();
-        if (group.member(self) == null) {
-            return "MUSTER-0603 "
-                    + (group.members().isEmpty()
-                            ? "this node was not taken in yet"
-                                    + context.peerAdmission().rejections()
-                            : "this node is no member any more; the members are " + MemberInfo.names(group));
-        }
-        if (standard == MusterConfig.Readiness.MEMBER) {
-            return recovering(seen, state);
-        }
-        if (!quorum(seen, now) && awaitsRelease(seen)) {
-            return null;
-        }
-        if (!quorum(seen, now)) {
-            return noQuorum(seen.status().membership().electorate());
-        }
-        String recovering = recovering(seen, state);
-        long lag = lagMillis(seen, state, now);
-        boolean behind = standard == MusterConfig.Readiness.CAUGHT_UP
-                && (!seen.lag().caughtUp() || lag > config.health().maxLag().toMillis());
-        if (recovering == null && behind) {
-            if (seen.status().leaderCommit() <= state.applied()) {
-                return "MUSTER-0103 not caught up: the leader has not said yet what is committed";
-            }
-            return "MUSTER-0103 not caught up: index " + state.applied() + " is applied, the leader has committed "
-                    + seen.status().leaderCommit() + ", behind for " + lag + " ms";
-        }
-        return recovering;
+    /** Returns why this node is not ready by the configured standard, or null if it is ready. */
+    public Readiness.@Nullable Reason readiness(PublishedStatus seen, GroupStateMachine state, long now) {
+        return readiness.check(seen, state, quorum(seen, now), lagMillis(seen, state, now));
     }
 
-    /**
-     * Whether a group has never had a leader, and some members run an older version, which may not have it. It begins
-     * when most of them know it. If it counted as not ready until then, whoever waits for a node to be ready before the
-     * next one gets the new version would wait for ever.
-     */
-    private boolean awaitsRelease(PublishedStatus seen) {
-        PeerAttributes said = context.peerAdmission().peerRegistry();
-        return seen.status().last() <= 1
-                && seen.status().membership().electorate().blockedBy(said::differs);
-    }
-
-    private String noQuorum(Electorate electorate) {
-        VoterSet voters = electorate.voters();
-        if (voters.size() > 0
-                && voters.keys().stream().noneMatch(context.peerAdmission().peerRegistry()::mayLead)) {
-            return NOBODY_LEADS
-                    + " nobody may lead: all voters that were met have muster.leadership.preference=observer";
-        }
-        return "MUSTER-0102 no leader with a quorum: this node is in contact with " + contact(voters)
-                + (electorate.joint()
-                        ? "; a change of members is under way, and of those before it with "
-                                + contact(electorate.outgoing())
-                        : "")
-                + context.peerAdmission().rejections();
-    }
-
-    private String contact(VoterSet voters) {
-        return failureDetector.reached(voters.keys()) + " of " + voters.size() + " voters, " + voters.majority()
-                + " are needed";
-    }
-
-    private static @Nullable String recovering(PublishedStatus seen, GroupStateMachine state) {
-        return seen.recovered()
-                ? null
-                : "MUSTER-0103 recovering: index " + state.applied() + " of "
-                        + seen.status().commit() + " is applied";
+    /** Returns the result of {@link #readiness} as text. */
+    @Nullable
+    String reason(PublishedStatus seen, GroupStateMachine state, long now) {
+        Readiness.Reason reason = readiness(seen, state, now);
+        return reason == null ? null : reason.toString();
     }
 
     /** With the digest of the state, for which all of it may be read. */
@@ -258,7 +162,7 @@ public final class StatusView {
 
     private @Nullable String warning(PublishedStatus seen, long now) {
         String warning = node.warning();
-        return warning == null && !quorum(seen, now) && awaitsRelease(seen)
+        return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
                 ? "MUSTER-0102 this group begins when most members run a version that has it"
                 : warning;
     }

@@ -1,6 +1,5 @@
 package io.muster.node.loop;
 
-import io.muster.ClusterEvent;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
@@ -16,7 +15,6 @@ import io.muster.node.env.StepObserver;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
-import io.muster.node.membership.MembershipEvents;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.storage.LogTask;
@@ -100,23 +98,15 @@ public final class GroupDriver {
     private final PendingReads reads;
     private final MembershipCoordinator coordinator;
     private final IdentityFence fence;
-    private final MembershipEvents news;
+    private final LeadershipTracker leadership;
+    private final StatusPublisher publisher;
     private final ReadLeases readLeases = new ReadLeases();
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
     private long now;
     private boolean changed = true;
-    private long leader;
-    private long term;
-    // the term that this node leads, and its first entry, 0 if it does not
-    private long ledTerm;
-    private long ledFrom;
-    private boolean acquired;
-    private boolean quorum;
     private long applying;
-    private final ApplyLag lag = new ApplyLag();
-    private volatile PublishedStatus snapshot;
     private boolean busy;
     /** Where it stands in the {@link GroupScheduler}. */
     int place;
@@ -143,18 +133,23 @@ public final class GroupDriver {
         CommandCompatibility versions = new CommandCompatibility(
                 groupContext.node(), groupContext.state().handler());
         this.calls = new WriteRouter(
-                groupContext.id(), groupContext.node(), proposals, keeper, coordinator, versions, groupContext.seed());
-        this.answers = new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator, versions);
+                groupContext.id(),
+                groupContext.node(),
+                proposals,
+                keeper,
+                coordinator.placement(),
+                versions,
+                groupContext.seed());
+        this.answers =
+                new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
         this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
         this.fence = new IdentityFence(
                 groupContext.id(),
                 groupContext.node().self(),
                 groupContext.node().peerAdmission(),
                 replica::members);
-        String self = groupContext.node().config().node().id();
-        this.news =
-                new MembershipEvents(groupContext.name(), self, replica.status().membership());
-        this.snapshot = new PublishedStatus(replica.status(), 0, false, ApplyLag.Seen.NOTHING, 0, -1);
+        this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
+        this.publisher = new StatusPublisher(groupContext, leadership, replica.status());
         this.steps = new ReplicaSteps(groupContext, replica, fence, effects);
     }
 
@@ -188,7 +183,7 @@ public final class GroupDriver {
     }
 
     public PublishedStatus snapshot() {
-        return snapshot;
+        return publisher.published();
     }
 
     /** What callers may read by. */
@@ -225,7 +220,7 @@ public final class GroupDriver {
         changed = true;
         calls.tick(now);
         reads.tick(now);
-        coordinator.tick(snapshot.status(), now);
+        coordinator.tick(snapshot().status(), now);
     }
 
     void received(Message message) {
@@ -233,7 +228,7 @@ public final class GroupDriver {
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
         if (!late && fence.hears(message)) {
-            step(new Input.Received(lag.doubted(message, outlets.tick())));
+            step(new Input.Received(publisher.lag().doubted(message, outlets.tick())));
         }
     }
 
@@ -246,8 +241,7 @@ public final class GroupDriver {
     void stoodStill(long since) {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(groupContext.node().self())) {
-            lag.away(outlets.tick() + groupContext.config().timing().heartbeatTicks());
-            snapshot = snapshot.heardUntil(since);
+            publisher.onPause(since, outlets.tick());
         }
     }
 
@@ -311,7 +305,7 @@ public final class GroupDriver {
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
             case Call.SnapshotAsk ask -> {
                 // a leader has other things to do, and is asked by name if nobody else has one
-                if (groupContext.state().none() || (ask.seeks() && ledTerm != 0)) {
+                if (groupContext.state().none() || (ask.seeks() && leadership.leads())) {
                     groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
                 } else {
                     outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
@@ -325,8 +319,8 @@ public final class GroupDriver {
     private void propose(RemoteCall call, Call.Propose propose) {
         if (propose.entryKind() == EntryKind.CONFIG.code()) {
             coordinator.received(call, propose.payload());
-        } else if (ledTerm == 0) {
-            answers.refuse(call, new Refusal.NotLeader(leader));
+        } else if (!leadership.leads()) {
+            answers.refuse(call, new Refusal.NotLeader(leadership.leader()));
         } else if (proposals.waiting() >= REMOTE_MAX) {
             answers.refuse(call, new Refusal.Overloaded("proposals of the leader"));
         } else if (!answers.declined(call, propose, now)) {
@@ -423,50 +417,19 @@ public final class GroupDriver {
     }
 
     private void write(Write write) {
-        if (ledTerm != 0 && ledFrom == 0 && write instanceof Write.Append append) {
-            ledFrom = append.entries().get(0).index();
-        }
+        leadership.onWrite(write);
         outlets.unit().add(write);
     }
 
-    private void announced(Effect.Announce now) {
-        boolean leads = now.role() == Role.LEADER;
-        if (ledTerm != 0 && (!leads || now.term() != ledTerm)) {
+    private void announced(Effect.Announce next) {
+        if (leadership.endsLeadership(next)) {
             proposals.leadershipEnded(lost);
-            if (acquired) {
-                event(new ClusterEvent.LeadershipLost(
-                        groupContext.name(),
-                        ledTerm,
-                        groupContext.node().config().node().id()));
-            }
-            ledTerm = 0;
-            acquired = false;
         }
-        if (leads && ledTerm == 0) {
-            ledTerm = now.term();
-            ledFrom = 0;
-        }
-        if (now.role() == Role.CANDIDATE && now.term() != term) {
-            groupContext.node().metrics().election();
-        }
-        boolean other = now.leader() != leader || now.term() != term;
-        leader = now.leader();
-        term = now.term();
-        if (other && leader != 0) {
-            groupContext.node().metrics().leaderChanged();
-            String name = groupContext.node().nameOf(leader);
-            event(new ClusterEvent.LeaderElected(groupContext.name(), term, name == null ? "?" : name));
-            if (coordinator.hasHandedOver(term)) {
-                event(new ClusterEvent.LeadershipTransferred(groupContext.name(), term, name == null ? "?" : name));
-            }
-        }
-        calls.leaderIs(leader, leads, this.now);
-        reads.leaderIs(leader, this.now);
-        coordinator.leaderIs(leader, leads);
-    }
-
-    private void event(ClusterEvent event) {
-        groupContext.events().publish(event);
+        leadership.onAnnounce(next);
+        boolean leads = next.role() == Role.LEADER;
+        calls.leaderIs(next.leader(), leads, now);
+        reads.leaderIs(next.leader(), now);
+        coordinator.leaderIs(next.leader(), leads);
     }
 
     public Status status() {
@@ -475,61 +438,19 @@ public final class GroupDriver {
 
     private void publish() {
         Status status = status();
-        // a witness only keeps the place for somebody with a state
-        if (ledTerm != 0
-                && !acquired
-                && ledFrom != 0
-                && status.commit() >= ledFrom
-                && !groupContext.state().none()) {
-            acquired = true;
-            event(new ClusterEvent.LeadershipAcquired(
-                    groupContext.name(),
-                    ledTerm,
-                    groupContext.node().config().node().id()));
-        }
-        long applied = groupContext.state().applied();
-        boolean current = groupContext.state().term() == status.term();
-        lag.heard(status.quorumContact(), status.leaderCommit(), current);
-        ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
-        boolean recovered = applied >= groupContext.restored().hardState().commit();
+        leadership.onCommit(status.commit());
         applying = status.backlog().applying();
-        List<ClusterEvent> told = news.since(status);
-        if (!told.isEmpty()) {
-            told.forEach(this::event);
-        }
-        if (!status.membership().equals(snapshot.status().membership())) {
-            groupContext.node().membersChanged();
-            groupContext.node().peerAdmission().claims().left(snapshot.status().membership(), status.membership());
-        }
-        // of a silent group the last proof is yet to come; if it is not silent any more, there was one until now
-        long contact = Math.max(Math.min(snapshot.quorumContact(), steps.given()), status.quorumContact());
-        snapshot = new PublishedStatus(status, acquired ? ledTerm : 0, recovered, behind, proposals.waiting(), contact);
+        publisher.publish(status, proposals.waiting(), steps.given(), now);
     }
 
-    /** Tells whether there is a leader with a quorum, when that has changed. */
+    /** Records whether the group has a leader with a quorum. */
     public void quorum(boolean has) {
-        if (has != quorum) {
-            quorum = has;
-            if (!has) {
-                lag.away(Math.min(snapshot.quorumContact(), steps.given()));
-            }
-            String self = groupContext.node().config().node().id();
-            event(
-                    has
-                            ? new ClusterEvent.QuorumRegained(groupContext.name(), term, self)
-                            : new ClusterEvent.QuorumLost(groupContext.name(), term, self));
-        }
+        publisher.onQuorum(has, steps.given());
     }
 
     /** Ends all calls and reads of this node. */
     public void close(Function<@Nullable CommandId, MusterException> why) {
-        if (acquired) {
-            acquired = false;
-            event(new ClusterEvent.LeadershipLost(
-                    groupContext.name(),
-                    ledTerm,
-                    groupContext.node().config().node().id()));
-        }
+        leadership.release();
         calls.close(why);
         reads.close(why.apply(null));
     }

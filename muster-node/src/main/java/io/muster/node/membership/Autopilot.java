@@ -132,7 +132,7 @@ final class Autopilot {
             boolean former = last != null && last.data() != shown;
             // that life had ended before the log could name the next one, so whoever was heard since is not it
             boolean lives = node.silenceNanos(member.key()) <= now - comparedSince;
-            if (asks || former || !node.speaks(member.key())) {
+            if (asks || former || !node.responsive(member.key())) {
                 // it has lost these data as well, and the next ones were refused until the log names them
                 pending = true;
             } else if (lives) {

@@ -1,15 +1,20 @@
 package io.muster.node.peer;
 
+import io.muster.MusterConfig;
 import io.muster.duty.ConfinedTo;
 import io.muster.transport.Transport;
+import io.muster.wire.NodeKey;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each other member was last heard, whoever leads: judged by the connections of this node, since connections speak
- * also when no group has anything to say. Written by the loop, read by anybody.
+ * Judges from this node's connections whether each peer is reachable.
+ *
+ * <p>Connections carry keep-alive traffic also while all groups are quiescent. There are three levels: {@link
+ * #connected}, {@link #responsive} and {@link #alive}. The event loop writes the state; any thread may read {@code
+ * alive} and the counts.
  */
 public final class FailureDetector {
     /** Told by the loop when a peer comes and goes. */
@@ -34,24 +39,37 @@ public final class FailureDetector {
 
     private final long self;
     private final long silenceMax;
-    private final Listener listener;
+    private final long responsiveNanos;
+    private final Transport transport;
     private volatile Map<Long, Contact> peers = Map.of();
 
     /**
-     * Nobody was heard yet.
+     * Creates a detector that has heard no peer yet.
      *
-     * @param self key of this node, which is always in contact with itself
-     * @param silenceMax nanoseconds of silence after which a peer counts as out of reach
+     * @param silenceMax nanoseconds of silence after which a peer counts as unreachable
      */
-    public FailureDetector(long self, long silenceMax, Listener listener) {
-        this.self = self;
+    public FailureDetector(MusterConfig config, Transport transport, long silenceMax) {
+        this.self = NodeKey.of(config.node().id());
+        this.transport = transport;
         this.silenceMax = silenceMax;
-        this.listener = listener;
+        this.responsiveNanos = 2 * config.timing().heartbeatInterval().toNanos();
+    }
+
+    /** Whether a connection exists. A connection can outlast a machine that has crashed. */
+    @ConfinedTo("loop")
+    boolean connected(long peer) {
+        return transport.connected(peer);
+    }
+
+    /** Whether the peer was heard within two heartbeat intervals. */
+    @ConfinedTo("loop")
+    boolean responsive(long peer) {
+        return transport.silenceNanos(peer) < responsiveNanos;
     }
 
     /** Looks after these members from now on. */
     @ConfinedTo("loop")
-    public void follow(Collection<Long> members) {
+    public void follow(Collection<Long> members, Listener listener) {
         Map<Long, Contact> next = new LinkedHashMap<>();
         for (long key : members) {
             if (key != self) {
@@ -69,7 +87,7 @@ public final class FailureDetector {
 
     /** Asks the transport. */
     @ConfinedTo("loop")
-    public void tick(Transport transport, long now) {
+    public void tick(long now, Listener listener) {
         peers.forEach((key, peer) -> {
             boolean alive = false;
             if (transport.connected(key)) {
@@ -89,7 +107,7 @@ public final class FailureDetector {
         });
     }
 
-    /** Whether a peer was heard lately. */
+    /** Whether the peer was connected and within the silence limit at the last tick. */
     public boolean alive(long key) {
         Contact peer = peers.get(key);
         return key == self || (peer != null && peer.up);

@@ -5,6 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeMetrics;
+import io.muster.node.env.TickClock;
 import io.muster.transport.Transport;
 import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
@@ -25,6 +26,7 @@ public final class NodeContext implements NodePorts {
     private final UUID cluster;
     private final AddressBook addresses;
     private final Transport transport;
+    private final FailureDetector failureDetector;
     private final NodeHealth health;
     private final NodeMetrics metrics;
     private final PeerAdmission peerAdmission;
@@ -43,6 +45,8 @@ public final class NodeContext implements NodePorts {
         this.knownMembers = addresses.knownMembers();
         this.addresses = addresses;
         this.transport = transport;
+        this.failureDetector =
+                new FailureDetector(config, transport, new TickClock(0, config.timing()).silence(config.timing()));
         this.health = health;
         this.metrics = metrics;
         this.peerAdmission = peerAdmission;
@@ -75,7 +79,16 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public boolean connected(long peer) {
-        return transport.connected(peer);
+        return failureDetector.connected(peer);
+    }
+
+    @Override
+    public boolean responsive(long peer) {
+        return failureDetector.responsive(peer);
+    }
+
+    public FailureDetector failureDetector() {
+        return failureDetector;
     }
 
     @Override

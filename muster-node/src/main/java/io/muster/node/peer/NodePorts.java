@@ -29,10 +29,8 @@ public interface NodePorts {
     /** How long nothing has come from a peer; {@link Long#MAX_VALUE} without a connection. */
     long silenceNanos(long peer);
 
-    /** Whether a peer was heard just now: a connection outlasts a machine that has gone without a word. */
-    default boolean speaks(long peer) {
-        return silenceNanos(peer) < 2 * config().timing().heartbeatInterval().toNanos();
-    }
+    /** Whether a peer was heard within two heartbeat intervals. */
+    boolean responsive(long peer);
 
     /** Id of a node, null if it is none of ours. */
     @Nullable

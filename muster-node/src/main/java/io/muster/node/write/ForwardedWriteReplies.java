@@ -7,7 +7,7 @@ import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.RemoteCall;
-import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
@@ -24,14 +24,13 @@ public final class ForwardedWriteReplies {
 
     private final int group;
     private final NodePorts node;
-    private final MembershipCoordinator coordinator;
+    private final LeaderPlacement placement;
     private final CommandCompatibility versions;
 
-    public ForwardedWriteReplies(
-            int group, NodePorts node, MembershipCoordinator coordinator, CommandCompatibility versions) {
+    public ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement placement, CommandCompatibility versions) {
         this.group = group;
         this.node = node;
-        this.coordinator = coordinator;
+        this.placement = placement;
         this.versions = versions;
     }
 
@@ -77,7 +76,7 @@ public final class ForwardedWriteReplies {
         if (propose.entryKind() != EntryKind.COMMAND.code()) {
             return false;
         }
-        MusterException full = coordinator.full(null, now);
+        MusterException full = placement.full(null, now);
         MusterException refusal =
                 full == null ? versions.refusal(null, () -> propose.payload().toArray()) : full;
         if (refusal != null) {

@@ -14,7 +14,7 @@ import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.WriteCall;
-import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
@@ -47,7 +47,7 @@ public final class WriteRouter {
     private final int group;
     private final NodePorts node;
     private final ProposalBatcher proposals;
-    private final MembershipCoordinator coordinator;
+    private final LeaderPlacement placement;
     private final SessionOpener sessions;
     private final CommandCompatibility versions;
     private final Duration election;
@@ -79,13 +79,13 @@ public final class WriteRouter {
             NodePorts node,
             ProposalBatcher proposals,
             SessionOpener sessions,
-            MembershipCoordinator coordinator,
+            LeaderPlacement placement,
             CommandCompatibility versions,
             long seed) {
         this.group = group;
         this.node = node;
         this.proposals = proposals;
-        this.coordinator = coordinator;
+        this.placement = placement;
         this.sessions = sessions;
         this.versions = versions;
         this.tokens = seed;
@@ -131,7 +131,7 @@ public final class WriteRouter {
     }
 
     private void propose(WriteCall call, long now) {
-        MusterException full = call.kind == EntryKind.COMMAND ? coordinator.full(call.id, now) : null;
+        MusterException full = call.kind == EntryKind.COMMAND ? placement.full(call.id, now) : null;
         if (full == null && call.kind == EntryKind.COMMAND) {
             full = versions.refusal(call.id, () -> call.envelope);
         }

@@ -50,7 +50,13 @@ class WriteRouterTest {
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
         WriteRouter calls = new WriteRouter(
-                0, node, proposals, sessions, coordinator, new CommandCompatibility(node, new Numbered()), seed);
+                0,
+                node,
+                proposals,
+                sessions,
+                coordinator.placement(),
+                new CommandCompatibility(node, new Numbered()),
+                seed);
         calls.leaderIs(LEADER, false, 0);
         return calls;
     }

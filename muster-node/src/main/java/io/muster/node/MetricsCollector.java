@@ -1,0 +1,108 @@
+package io.muster.node;
+
+import io.muster.log.LogStats;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.peer.FailureDetector;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.NioTransport;
+import io.muster.transport.Transport;
+import io.muster.transport.TransportStats;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/** Collects the current values of all metrics of a node, on the caller's thread. */
+final class MetricsCollector {
+    private final NodeComponents parts;
+    private final Map<String, LongSupplier> gauges;
+
+    MetricsCollector(NodeComponents parts, Transport transport, FailureDetector failureDetector) {
+        this.parts = parts;
+        this.gauges = gauges(transport, failureDetector);
+    }
+
+    SortedMap<String, Long> collect() {
+        SortedMap<String, Long> values = new TreeMap<>(parts.counters().values());
+        gauges.forEach((name, gauge) -> values.put(name, gauge.getAsLong()));
+        LogStats stats = parts.log().stats();
+        values.put("muster_log_appends_total", stats.entries());
+        values.put("muster_log_bytes_total", stats.bytes());
+        values.put("muster_log_syncs_total", stats.forces());
+        values.put("muster_log_segments", stats.segments());
+        values.put("muster_log_segments_gone_total", stats.segmentsGone());
+        values.put("muster_log_reads_total", stats.entriesRead());
+        values.put("muster_inflight_bytes", parts.admission().bytes());
+        values.put("muster_queue_length", (long) parts.admission().calls());
+        values.put("muster_overload_refused_total", parts.admission().refused());
+        values.put("muster_groups_active", (long) parts.groups().size());
+        parts.groups().forEach((name, unit) -> add(values, name, unit));
+        return values;
+    }
+
+    private void add(SortedMap<String, Long> values, String name, LocalGroup unit) {
+        String label = "{group=\"" + name + "\"}";
+        var status = unit.driver().snapshot().status();
+        long leads = parts.view()
+                                .leadingTerm(
+                                        unit.driver().snapshot(),
+                                        parts.environment().nanoTime())
+                        > 0
+                ? 1
+                : 0;
+        values.put("muster_raft_term" + label, status.term());
+        values.put("muster_raft_is_leader" + label, leads);
+        values.put("muster_raft_commit_index" + label, status.commit());
+        values.put("muster_raft_applied_index" + label, unit.state().applied());
+        values.put("muster_raft_durable_index" + label, status.durable());
+        values.put("muster_raft_last_index" + label, status.last());
+        values.put("muster_snapshot_index" + label, status.snapshot());
+        values.put("muster_raft_voters" + label, (long)
+                status.membership().electorate().voters().size());
+        values.put("muster_sessions_active" + label, (long) unit.state().sessions());
+        values.put("muster_commands_deduplicated_total" + label, unit.state().duplicates());
+    }
+
+    private static Map<String, LongSupplier> gauges(Transport transport, FailureDetector failureDetector) {
+        Map<String, LongSupplier> gauges = new TreeMap<>();
+        gauges.put("muster_members_healthy", failureDetector::reached);
+        if (transport instanceof NioTransport sockets) {
+            TransportStats stats = sockets.stats();
+            gauges.put("muster_transport_connections", stats::open);
+            gauges.put(
+                    "muster_transport_messages_total{dir=\"in\",lane=\"control\"}",
+                    () -> stats.count(TransportStats.Counter.MESSAGES_IN));
+            gauges.put(
+                    "muster_transport_messages_total{dir=\"out\",lane=\"control\"}",
+                    () -> stats.count(TransportStats.Counter.MESSAGES_OUT));
+            gauges.put(
+                    "muster_transport_messages_total{dir=\"in\",lane=\"bulk\"}",
+                    () -> stats.count(TransportStats.Counter.CALLS_IN));
+            gauges.put(
+                    "muster_transport_messages_total{dir=\"out\",lane=\"bulk\"}",
+                    () -> stats.count(TransportStats.Counter.CALLS_OUT));
+            gauges.put("muster_transport_bytes_total{dir=\"in\"}", () -> stats.count(TransportStats.Counter.BYTES_IN));
+            gauges.put(
+                    "muster_transport_bytes_total{dir=\"out\"}", () -> stats.count(TransportStats.Counter.BYTES_OUT));
+            for (TransportStats.Counter counter : List.of(
+                    TransportStats.Counter.ACCEPTED,
+                    TransportStats.Counter.ESTABLISHED,
+                    TransportStats.Counter.DROPPED_UNCONNECTED,
+                    TransportStats.Counter.DROPPED_FULL,
+                    TransportStats.Counter.DROPPED_TOO_LARGE,
+                    TransportStats.Counter.PAUSED,
+                    TransportStats.Counter.ACCEPT_FAILURES)) {
+                String name = counter.name().toLowerCase(Locale.ROOT);
+                gauges.put("muster_transport_" + name + "_total", () -> stats.count(counter));
+            }
+            for (DisconnectReason reason : DisconnectReason.values()) {
+                String label = "{reason=\"" + reason.name().toLowerCase(Locale.ROOT) + "\"}";
+                gauges.put("muster_transport_disconnects_total" + label, () -> stats.disconnects(reason));
+                gauges.put("muster_handshake_refused_total" + label, () -> stats.refusals(reason));
+            }
+        }
+        return gauges;
+    }
+}

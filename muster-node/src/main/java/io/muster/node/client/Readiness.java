@@ -1,0 +1,164 @@
+package io.muster.node.client;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.MusterConfig;
+import io.muster.node.env.LogSpace;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodeContext;
+import io.muster.node.peer.PeerAdmission;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.raft.Membership;
+import io.muster.raft.quorum.Electorate;
+import io.muster.raft.quorum.VoterSet;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether this node is ready to serve a group, by the standard that {@code muster.health} configures. */
+public final class Readiness {
+    /** Code of the reason that only a change of configuration can remove. */
+    public static final String NO_ELIGIBLE_LEADER = "MUSTER-0605";
+
+    private static final String NOT_READY = "MUSTER-0103";
+
+    /**
+     * Why a node is not ready.
+     *
+     * @param code error code, such as {@code MUSTER-0102}
+     * @param text the fact and its values
+     */
+    public record Reason(String code, String text) {
+        /** Splits a message that starts with its code. */
+        static Reason of(String message) {
+            int space = message.indexOf(' ');
+            return space < 0
+                    ? new Reason(message, "")
+                    : new Reason(message.substring(0, space), message.substring(space + 1));
+        }
+
+        @Override
+        public String toString() {
+            return code + " " + text;
+        }
+    }
+
+    private final NodeContext context;
+    private final MusterConfig.Health config;
+    private final NodeHealth health;
+
+    Readiness(NodeContext context, NodeHealth health) {
+        this.context = context;
+        this.config = context.config().health();
+        this.health = health;
+    }
+
+    /**
+     * Returns why the node is not ready, or null if it is ready.
+     *
+     * @param quorum whether a leader had a quorum recently
+     * @param lagMillis how long the state has been behind the leader's commit index
+     */
+    @Nullable
+    Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
+        Reason reason = ofNode();
+        if (reason == null) {
+            reason = ofMembership(seen.status().membership(), quorum);
+        }
+        if (reason != null) {
+            return reason;
+        }
+        if (config.readiness() != MusterConfig.Readiness.MEMBER && !quorum) {
+            return awaitsRelease(seen)
+                    ? null
+                    : noQuorum(seen.status().membership().electorate());
+        }
+        if (!seen.recovered()) {
+            return new Reason(
+                    NOT_READY,
+                    "recovering: index " + state.applied() + " of "
+                            + seen.status().commit() + " is applied");
+        }
+        boolean behind = !seen.lag().caughtUp() || lagMillis > config.maxLag().toMillis();
+        if (config.readiness() != MusterConfig.Readiness.CAUGHT_UP || !behind) {
+            return null;
+        }
+        if (seen.status().leaderCommit() <= state.applied()) {
+            return new Reason(NOT_READY, "not caught up: the leader has not reported its commit index yet");
+        }
+        return new Reason(
+                NOT_READY,
+                "not caught up: index " + state.applied() + " is applied, the leader has committed "
+                        + seen.status().leaderCommit() + ", behind for " + lagMillis + " ms");
+    }
+
+    private @Nullable Reason ofNode() {
+        String failure = health.failure();
+        if (failure != null) {
+            return Reason.of(failure);
+        }
+        if (health.phase() == Phase.STARTING) {
+            return new Reason(NOT_READY, "this node is starting");
+        }
+        if (health.isStopping()) {
+            return new Reason(NOT_READY, "this node is stopping");
+        }
+        String noSegment = health.noSegment();
+        if (noSegment != null) {
+            return Reason.of(noSegment);
+        }
+        return health.room() == LogSpace.NONE
+                ? new Reason("MUSTER-0201", "log writes have not resumed since the disk filled up")
+                : null;
+    }
+
+    private @Nullable Reason ofMembership(Membership group, boolean quorum) {
+        PeerAdmission admission = context.peerAdmission();
+        String rejection = admission.rejectionReason();
+        if (rejection != null && (admission.quarantined() || !quorum)) {
+            return Reason.of(rejection);
+        }
+        if (group.member(context.self()) != null) {
+            return null;
+        }
+        return new Reason(
+                "MUSTER-0603",
+                group.members().isEmpty()
+                        ? "this node has not been admitted yet" + admission.rejections()
+                        : "this node is no longer a member; the members are " + MemberInfo.names(group));
+    }
+
+    /**
+     * Whether a new group waits for members that still run an older release without it. Such a group counts as ready.
+     * Otherwise a rolling upgrade that waits for readiness would never reach the next node.
+     */
+    boolean awaitsRelease(PublishedStatus seen) {
+        return seen.status().last() <= 1
+                && seen.status()
+                        .membership()
+                        .electorate()
+                        .blockedBy(context.peerAdmission().peerRegistry()::differs);
+    }
+
+    private Reason noQuorum(Electorate electorate) {
+        VoterSet voters = electorate.voters();
+        if (voters.size() > 0
+                && voters.keys().stream().noneMatch(context.peerAdmission().peerRegistry()::mayLead)) {
+            return new Reason(
+                    NO_ELIGIBLE_LEADER,
+                    "no node may lead: all known voters have muster.leadership.preference=observer");
+        }
+        String outgoing = electorate.joint()
+                ? "; a membership change is under way, and of the previous voters with "
+                        + contact(electorate.outgoing())
+                : "";
+        return new Reason(
+                "MUSTER-0102",
+                "no leader with a quorum: this node is in contact with " + contact(voters) + outgoing
+                        + context.peerAdmission().rejections());
+    }
+
+    private String contact(VoterSet voters) {
+        return context.failureDetector().reached(voters.keys()) + " of " + voters.size() + " voters, "
+                + voters.majority() + " are needed";
+    }
+}

@@ -1,0 +1,105 @@
+package io.muster.node.loop;
+
+import io.muster.ClusterEvent;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.membership.LeaderPlacement;
+import io.muster.raft.Effect;
+import io.muster.raft.Role;
+import io.muster.raft.Write;
+import java.util.Objects;
+
+/** Tracks who leads one group, and publishes the events and metrics of each change. */
+@ConfinedTo("loop")
+final class LeadershipTracker {
+    private final GroupContext group;
+    private final LeaderPlacement placement;
+    private final String self;
+
+    private long leader;
+    private long term;
+    // The term that this node leads and the first index that it appended in that term; 0 if there is none.
+    private long ledTerm;
+    private long ledFrom;
+    // Whether that first entry is committed.
+    private boolean acquired;
+
+    LeadershipTracker(GroupContext group, LeaderPlacement placement) {
+        this.group = group;
+        this.placement = placement;
+        this.self = group.node().config().node().id();
+    }
+
+    /** Key of the current leader, 0 if it is unknown. */
+    long leader() {
+        return leader;
+    }
+
+    long term() {
+        return term;
+    }
+
+    boolean leads() {
+        return ledTerm != 0;
+    }
+
+    /** The term that this node leads with a committed entry, 0 if there is none. */
+    long acquiredTerm() {
+        return acquired ? ledTerm : 0;
+    }
+
+    void onWrite(Write write) {
+        if (ledTerm != 0 && ledFrom == 0 && write instanceof Write.Append append) {
+            ledFrom = append.entries().get(0).index();
+        }
+    }
+
+    /** Whether the announcement ends a leadership of this node. */
+    boolean endsLeadership(Effect.Announce next) {
+        return ledTerm != 0 && (next.role() != Role.LEADER || next.term() != ledTerm);
+    }
+
+    void onAnnounce(Effect.Announce next) {
+        if (endsLeadership(next)) {
+            release();
+            ledTerm = 0;
+        }
+        if (next.role() == Role.LEADER && ledTerm == 0) {
+            ledTerm = next.term();
+            ledFrom = 0;
+        }
+        if (next.role() == Role.CANDIDATE && next.term() != term) {
+            group.node().metrics().election();
+        }
+        boolean changed = next.leader() != leader || next.term() != term;
+        leader = next.leader();
+        term = next.term();
+        if (changed && leader != 0) {
+            group.node().metrics().leaderChanged();
+            String name = Objects.requireNonNullElse(group.node().nameOf(leader), "?");
+            group.events().publish(new ClusterEvent.LeaderElected(group.name(), term, name));
+            if (placement.hasTransferred(term)) {
+                group.events().publish(new ClusterEvent.LeadershipTransferred(group.name(), term, name));
+            }
+        }
+    }
+
+    void onCommit(long commit) {
+        // A witness leads only until it can transfer leadership to a node with state.
+        if (ledTerm != 0
+                && !acquired
+                && ledFrom != 0
+                && commit >= ledFrom
+                && !group.state().none()) {
+            acquired = true;
+            group.events().publish(new ClusterEvent.LeadershipAcquired(group.name(), ledTerm, self));
+        }
+    }
+
+    /** Reports the loss of an acquired leadership. */
+    void release() {
+        if (acquired) {
+            acquired = false;
+            group.events().publish(new ClusterEvent.LeadershipLost(group.name(), ledTerm, self));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.muster.node.loop;
+
+import io.muster.ClusterEvent;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.membership.MembershipEvents;
+import io.muster.raft.Membership;
+import io.muster.raft.Status;
+import java.util.List;
+
+/** Publishes the status of one group to other threads, with the membership and quorum events that follow from it. */
+@ConfinedTo("loop")
+final class StatusPublisher {
+    private final GroupContext group;
+    private final LeadershipTracker leadership;
+    private final String self;
+    private final MembershipEvents membershipEvents;
+    private final ApplyLag lag = new ApplyLag();
+    private volatile PublishedStatus published;
+    private boolean quorum;
+
+    StatusPublisher(GroupContext group, LeadershipTracker leadership, Status initial) {
+        this.group = group;
+        this.leadership = leadership;
+        this.self = group.node().config().node().id();
+        this.membershipEvents = new MembershipEvents(group.name(), self, initial.membership());
+        this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1);
+    }
+
+    /** The latest status; on any thread. */
+    PublishedStatus published() {
+        return published;
+    }
+
+    ApplyLag lag() {
+        return lag;
+    }
+
+    /** Records that this node was paused since a tick, so that it heard no peer after that. */
+    void onPause(long sinceTick, long tick) {
+        lag.away(tick + group.config().timing().heartbeatTicks());
+        published = published.heardUntil(sinceTick);
+    }
+
+    /**
+     * Publishes a new status.
+     *
+     * @param proposals entries that this node proposed and has not applied yet
+     * @param tick the latest tick that the replica has seen
+     */
+    void publish(Status status, int proposals, long tick, long now) {
+        long applied = group.state().applied();
+        boolean current = group.state().term() == status.term();
+        lag.heard(status.quorumContact(), status.leaderCommit(), current);
+        ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
+        boolean recovered = applied >= group.restored().hardState().commit();
+        List<ClusterEvent> events = membershipEvents.since(status);
+        if (!events.isEmpty()) {
+            events.forEach(group.events()::publish);
+        }
+        Membership before = published.status().membership();
+        if (!status.membership().equals(before)) {
+            group.node().membersChanged();
+            group.node().peerAdmission().claims().left(before, status.membership());
+        }
+        // The last contact of a quiescent group lies in the future. Once the group wakes, contact lasted until now.
+        long contact = Math.max(Math.min(published.quorumContact(), tick), status.quorumContact());
+        published = new PublishedStatus(status, leadership.acquiredTerm(), recovered, behind, proposals, contact);
+    }
+
+    /** Publishes an event if the group has gained or lost a leader with a quorum. */
+    void onQuorum(boolean has, long tick) {
+        if (has == quorum) {
+            return;
+        }
+        quorum = has;
+        if (has) {
+            group.events().publish(new ClusterEvent.QuorumRegained(group.name(), leadership.term(), self));
+        } else {
+            lag.away(Math.min(published.quorumContact(), tick));
+            group.events().publish(new ClusterEvent.QuorumLost(group.name(), leadership.term(), self));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.muster.node.membership;
+
+import io.muster.CommandId;
+import io.muster.MembershipException;
+import io.muster.MusterException;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.peer.NodePorts;
+import io.muster.node.peer.PeerAttributes;
+import io.muster.raft.Status;
+import io.muster.raft.quorum.VoterSet;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the leader of one group transfers leadership, and to which voter.
+ *
+ * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, and when a voter with a higher
+ * priority is available.
+ */
+@ConfinedTo("loop")
+public final class LeaderPlacement {
+    private static final long HOLD_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+    private static final MembershipCoordinator.Answer IGNORED = refusal -> {};
+
+    /** Submits a transfer to the replica. */
+    interface Transfers {
+        void submit(long target, MembershipCoordinator.Answer answer);
+    }
+
+    private final NodePorts node;
+    private final Supplier<Status> status;
+    private final LongSupplier uncommitted;
+    private final Transfers transfers;
+    private final Duration election;
+    private final LeaderPriority priority;
+    private final LogStallDetector stallDetector = new LogStallDetector();
+    private boolean leads;
+    // The term in which this node began a transfer, 0 if it did not.
+    private long transferTerm;
+    // While the disk is full: the last voter that was asked to lead, and when and after how long the next is asked.
+    private long rotatedTo;
+    private long rotateAt;
+    private long holdNanos;
+
+    LeaderPlacement(NodePorts node, Supplier<Status> status, LongSupplier batched, Transfers transfers) {
+        this.node = node;
+        this.status = status;
+        this.uncommitted = () -> batched.getAsLong() + status.get().backlog().uncommitted();
+        this.transfers = transfers;
+        this.election = node.config().timing().electionTimeout();
+        this.priority = new LeaderPriority(node.config(), peer -> node.connected(peer) ? peers().eagerness(peer) : 0);
+    }
+
+    private PeerAttributes peers() {
+        return node.peerAdmission().peerRegistry();
+    }
+
+    void leads(boolean self) {
+        leads = self;
+    }
+
+    /** Whether the leader of a term got its leadership by a transfer from this node. */
+    public boolean hasTransferred(long term) {
+        boolean chosen = transferTerm != 0 && term == transferTerm + 1 && !leads;
+        transferTerm = 0;
+        return chosen;
+    }
+
+    /** Transfers leadership to any suitable voter. Callers repeat this until another node leads. */
+    public void stepAside(Status seen) {
+        if (leads && seen.successor() == 0) {
+            transfer(0, IGNORED);
+        }
+    }
+
+    /**
+     * Returns why this leader cannot append a command now, or null if it can.
+     *
+     * <p>Other voters may have free space, so leadership rotates among them. If all are full, each leads longer than the
+     * last time, so that reads are not disturbed.
+     */
+    public @Nullable MusterException full(@Nullable CommandId id, long now) {
+        MusterException full = node.full(id, uncommitted);
+        if (full == null) {
+            rotatedTo = 0;
+        } else if (rotatedTo == 0 || rotateAt - now <= 0) {
+            Status seen = status.get();
+            if (seen.successor() == 0) {
+                rotate(seen, now);
+            }
+        }
+        return full;
+    }
+
+    private void rotate(Status seen, long now) {
+        long next = voterAfter(seen, rotatedTo == 0 ? node.self() : rotatedTo);
+        if (next != 0) {
+            holdNanos = rotatedTo == 0 ? election.toNanos() : Math.min(2 * holdNanos, HOLD_NANOS_MAX);
+            rotateAt = now + holdNanos;
+            rotatedTo = next;
+            transfer(next, IGNORED);
+        }
+    }
+
+    /** Whether a leader must step aside because it is a witness or its disk hangs. Called on every tick. */
+    boolean isUnfit(Status seen, long now) {
+        // After a whole election timeout a leader that cannot write steps down without a successor.
+        boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2;
+        return hangs || node.config().membership().witness();
+    }
+
+    /** Transfers leadership if a voter with a higher priority has been available for long enough. */
+    void maybeYield(Status seen, long now) {
+        long preferred = priority.due(seen, now);
+        if (preferred != 0) {
+            transfer(preferred, IGNORED);
+        }
+    }
+
+    /** Begins a transfer to the given voter, or to the most suitable one if the key is 0. */
+    void transfer(long key, MembershipCoordinator.Answer answer) {
+        long target = key == 0 ? bestTarget() : key;
+        String why = whyNotLeader(target);
+        if (target == node.self()) {
+            answer.accept(null);
+        } else if (why != null) {
+            answer.accept(new MembershipException(MembershipException.Reason.IMPOSSIBLE, why));
+        } else {
+            transfers.submit(target, refusal -> {
+                transferTerm = refusal == null ? status.get().term() : 0;
+                answer.accept(refusal);
+            });
+        }
+    }
+
+    /** An observer would ignore the request to campaign, and writes would stall until the transfer times out. */
+    private @Nullable String whyNotLeader(long key) {
+        if (key == 0) {
+            return "no other voter that may lead can be reached";
+        }
+        String name = node.nameOf(key);
+        if (name == null || !status.get().membership().electorate().contains(key)) {
+            return (name == null ? "the requested node" : "'" + name + "'") + " does not vote in this group";
+        }
+        return peers().mayLead(key) ? null : "'" + name + "' never leads because of its muster.leadership.preference";
+    }
+
+    /** Returns the connected voter that is best prepared to lead, 0 if there is none. */
+    private long bestTarget() {
+        Status seen = status.get();
+        VoterSet voters = seen.membership().electorate().voters();
+        // A voter that is about to lose its vote may be the only one that holds the log.
+        return candidates(seen)
+                .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
+                        .thenComparing(peer -> node.responsive(peer.peer()))
+                        .thenComparing(peer -> voters.contains(peer.peer()))
+                        .thenComparingInt(peer -> peers().eagerness(peer.peer()))
+                        .thenComparingLong(Status.PeerStatus::match))
+                .map(Status.PeerStatus::peer)
+                .orElse(0L);
+    }
+
+    /** Returns the next candidate in cyclic order of keys, 0 if no other node may lead. */
+    private long voterAfter(Status seen, long last) {
+        return candidates(seen)
+                .map(Status.PeerStatus::peer)
+                .filter(seen.membership().electorate().voters()::contains)
+                .min(Comparator.comparing((Long peer) -> peer <= last).thenComparing(Comparator.naturalOrder()))
+                .orElse(0L);
+    }
+
+    private Stream<Status.PeerStatus> candidates(Status seen) {
+        return seen.peers().stream()
+                .filter(peer -> seen.membership().electorate().contains(peer.peer()))
+                .filter(peer -> node.connected(peer.peer()) && peers().mayLead(peer.peer()));
+    }
+}
