@@ -152,7 +152,7 @@ class RollingReleaseTest {
             ClusterStatus status = cluster.status("visitors");
             if (i == 0) {
                 assertNull(status.leaderId());
-                assertTrue(String.valueOf(status.warning()).contains("begins when"), status::toString);
+                assertTrue(String.valueOf(status.warning()).contains("starts when"), status::toString);
             }
         }
         assertEquals(1, nodes.get(1).get(Visitors.class).add());

@@ -33,8 +33,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks until it is so. What a call has begun is seen in the configuration that this node has, never in an answer, so a
- * lost answer costs nothing but another question. Runs on the caller's thread.
+ * Implements {@link Administration} by repeating each request until the local configuration shows its result.
+ *
+ * <p>A lost reply therefore costs only another request. Runs on the caller's thread.
  */
 final class Administrator implements Administration {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -96,7 +97,7 @@ final class Administrator implements Administration {
             try {
                 until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
             } catch (GroupException deleted) {
-                LOG.log(Level.DEBUG, "it needs no members any more", deleted);
+                LOG.log(Level.DEBUG, "the group was deleted during the change", deleted);
             }
         }
     }
@@ -128,8 +129,7 @@ final class Administrator implements Administration {
     @Override
     public void replace(String old, String id, String address, Duration timeout) {
         if (old.equals(id)) {
-            throw new MembershipException(
-                    MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot take its own place");
+            throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
         }
         long deadline = deadline(timeout);
         boolean comes = parts.groups().values().stream().anyMatch(unit -> !votes(unit, id));
@@ -243,7 +243,7 @@ final class Administrator implements Administration {
                 if (hasLeft(unit)) {
                     throw new MembershipException(
                             MembershipException.Reason.IMPOSSIBLE,
-                            "node '" + parts.config().node().id() + "' is no member any more: ask one that is");
+                            "node '" + parts.config().node().id() + "' is no longer a member: call a member instead");
                 }
                 if (left <= patience) {
                     throw e;
@@ -271,9 +271,9 @@ final class Administrator implements Administration {
     private static MembershipException unfinished(LocalGroup unit, @Nullable MusterException refusal) {
         return new MembershipException(
                 MembershipException.Reason.UNFINISHED,
-                "it may have begun, and has not ended; the members are "
+                "the change may have begun and has not completed; the members are "
                         + MemberInfo.names(unit.driver().snapshot().status().membership())
-                        + "; the same call goes on with it"
+                        + "; repeat the call to complete it"
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }
 

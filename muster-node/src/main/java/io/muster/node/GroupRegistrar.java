@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Creates and deletes groups: has the {@link GroupCatalog} changed, and waits until this node has followed. Runs on the
- * caller's thread. Both may be repeated at will, since they say what shall be.
+ * Creates and deletes groups by changing the {@link GroupCatalog} and waiting until this node has followed.
+ *
+ * <p>Both operations are idempotent. Runs on the caller's thread.
  */
 final class GroupRegistrar {
     private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
@@ -37,11 +38,11 @@ final class GroupRegistrar {
 
     Group create(String name, String kind, Duration timeout) {
         if (!name.matches(MusterNode.GROUP_NAME)) {
-            throw new IllegalArgumentException("group '" + name + "': name it " + MusterNode.GROUP_NAME);
+            throw new IllegalArgumentException("group '" + name + "': the name must match " + MusterNode.GROUP_NAME);
         }
         if (!table.kinds().contains(kind)) {
             throw new IllegalArgumentException("this node has no kind '" + kind + "', only " + table.kinds()
-                    + ": name it with MusterNode.builder().kind(..)");
+                    + ": register it with MusterNode.builder().kind(..)");
         }
         demandFree(name);
         long deadline = now() + timeout.toNanos();
@@ -49,7 +50,7 @@ final class GroupRegistrar {
         while (answer.verdict() == GroupCatalog.Verdict.ENDING || answer.verdict() == GroupCatalog.Verdict.CHANGED) {
             if (answer.verdict() == GroupCatalog.Verdict.ENDING) {
                 long next = now() + PAUSE_NANOS;
-                String missing = "the group that had the name before has not ended on a majority";
+                String missing = "the previous group of this name has not stopped on a majority";
                 await(name, missing, () -> now() - next >= 0, deadline);
             }
             answer = lookedFor(name, kind, deadline);
@@ -91,7 +92,7 @@ final class GroupRegistrar {
     private long left(String name, long deadline) {
         long left = deadline - now();
         if (left <= 0) {
-            throw unfinished(name, "no time was left to ask for it");
+            throw unfinished(name, "the timeout expired before the request was sent");
         }
         return left;
     }
@@ -99,7 +100,7 @@ final class GroupRegistrar {
     private Group begun(String name, int id, long deadline) {
         await(
                 name,
-                "it was created, and has not begun on this node",
+                "it was created but has not started on this node",
                 () -> runs(name, id) || table.lacks(name, id),
                 deadline);
         return table.demand(name).handle();
@@ -136,7 +137,7 @@ final class GroupRegistrar {
         // until this node has heard of it, it lists the group as it was
         await(
                 name,
-                "it was deleted, and has not ended on a majority",
+                "it was deleted but has not stopped on a majority",
                 () -> {
                     GroupCatalog.Listed listed = catalog.groups().get(name);
                     return (listed == null || listed.id() != id) && !runs(name, id);
@@ -146,7 +147,7 @@ final class GroupRegistrar {
 
     private void demandFree(String name) {
         if (table.staticGroups().containsKey(name)) {
-            throw new GroupException(Reason.FIXED, name, "the application brings it along", null);
+            throw new GroupException(Reason.FIXED, name, "it is a static group of the application", null);
         }
     }
 
@@ -178,7 +179,7 @@ final class GroupRegistrar {
     }
 
     private static GroupException unfinished(String name, String why) {
-        return new GroupException(Reason.UNFINISHED, name, why + "; the same call waits for it", null);
+        return new GroupException(Reason.UNFINISHED, name, why + "; repeat the call to wait for it", null);
     }
 
     private void await(String name, String missing, BooleanSupplier so, long deadline) {

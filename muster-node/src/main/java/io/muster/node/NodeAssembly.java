@@ -81,8 +81,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a node together, from the disk upwards, and wires its parts. Whatever was opened is closed again if a later step
- * fails.
+ * Builds a node from its storage, transport, threads and groups.
+ *
+ * <p>If a step fails, the assembly closes what it has opened.
  */
 public final class NodeAssembly {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -191,8 +192,8 @@ public final class NodeAssembly {
 
     private void requirePeerToJoin() {
         if (config.peers().single()) {
-            throw new DeploymentRejectedException(
-                    List.of("MUSTER-1509 muster.role: a learner joins a cluster, and there is nobody to ask: name some"
+            throw new DeploymentRejectedException(List.of(
+                    "MUSTER-1509 muster.role: a learner needs a cluster to join, but no peer is configured: list"
                             + " members in muster.peers, or set muster.discovery.dns or .file"));
         }
     }
@@ -220,10 +221,10 @@ public final class NodeAssembly {
             LOG.log(
                     Level.ERROR,
                     () -> "MUSTER-0203 the data of node " + config.node().id()
-                            + " were damaged before, and what was put"
+                            + " was damaged before, and the files moved"
                             + " aside then is still in " + directory
-                            + ": look at the disk. Delete it to let the node be"
-                            + " repaired by itself again");
+                            + ": check the disk. Delete them to let the node"
+                            + " repair itself again");
             return null;
         }
         return data;

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a running node consists of.
+ * The components of a running node.
  *
  * @param config configuration in force
  * @param knownMembers who the members are

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A running node: its parts, and the order in which they stop. */
+/** A running node: implements the node API and shuts the components down in order. */
 final class NodeRuntime implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** Part of the time of a stop that is spent on calls that are still under way. */
@@ -157,7 +157,8 @@ final class NodeRuntime implements RunningNode {
     private void tellStop() {
         parts.groups().forEach((name, unit) -> {
             long term = unit.driver().snapshot().status().term();
-            parts.events().publish(new ClusterEvent.NodeNotReady(name, term, id(), "MUSTER-0103 this node stops"));
+            parts.events()
+                    .publish(new ClusterEvent.NodeNotReady(name, term, id(), "MUSTER-0103 this node is stopping"));
         });
     }
 

@@ -38,8 +38,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to be seen to once a tick, and what happens when a part of the node fails: everything stops together, the
- * connections break, and the other members elect at once.
+ * Does the node's periodic work and halts the node when a component fails.
+ *
+ * <p>A halt stops all threads and closes all connections, so the other members elect a leader at once.
  */
 final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -113,7 +114,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
         peerAdmission.tick(now);
-        if (parts != null && peerAdmission.takeTurned()) {
+        if (parts != null && peerAdmission.identity().takeAnnouncement()) {
             addresses.renewAll();
         }
         discover(now);
@@ -206,7 +207,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
 
     @Override
     public boolean mayCount(long peer) {
-        return peerAdmission.mayCount(peer);
+        return peerAdmission.peerRegistry().mayCount(peer);
     }
 
     @Override

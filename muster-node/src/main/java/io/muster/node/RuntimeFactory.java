@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Makes nodes, on real files and sockets unless told otherwise. Found by {@link java.util.ServiceLoader}. */
+/** Creates nodes, by default on real files and sockets. Found by {@link java.util.ServiceLoader}. */
 public final class RuntimeFactory implements NodeFactory {
     private final NodeEnvironment environment;
 

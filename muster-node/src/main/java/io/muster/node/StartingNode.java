@@ -39,8 +39,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that has been started and must hear of others before it can open its data. It has no log and no role yet,
- * refuses calls and is not ready; as soon as its {@link StartupPhase} is over it is the node that came of it.
+ * A node that must hear from its peers before it can open its log.
+ *
+ * <p>It refuses calls and is not ready. When its {@link StartupPhase} ends, it delegates to the running node.
  */
 final class StartingNode implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -74,7 +75,7 @@ final class StartingNode implements RunningNode {
     }
 
     private void fail(Throwable thrown) {
-        LOG.log(Level.ERROR, () -> "MUSTER-0103 node " + id() + " could not begin", thrown);
+        LOG.log(Level.ERROR, () -> "MUSTER-0103 node " + id() + " could not start", thrown);
         failure = thrown instanceof MusterException ours ? String.valueOf(ours.getMessage()) : "MUSTER-9002 " + thrown;
         watches().forEach(each -> each.close(notReady(null)));
     }
@@ -221,7 +222,9 @@ final class StartingNode implements RunningNode {
         worker.stop();
         // whatever it has begun to open belongs to it until it is through; after the deadline it closes that itself
         if (!worker.join(assembly.config().shutdownTimeout().toNanos())) {
-            LOG.log(Level.WARNING, () -> "MUSTER-0103 node " + id() + " still reads its data, and stops after that");
+            LOG.log(
+                    Level.WARNING,
+                    () -> "MUSTER-0103 node " + id() + " is still reading its data and stops afterwards");
         }
         RunningNode node = opened;
         if (node != null) {

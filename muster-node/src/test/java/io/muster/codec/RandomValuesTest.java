@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
@@ -16,6 +17,7 @@ import org.msgpack.core.MessageUnpacker;
 import org.msgpack.value.Value;
 
 /** Properties that hold for any value, on values drawn from fixed seeds. */
+@Tag("deep")
 class RandomValuesTest {
     private static final int ROUNDS = 2_000;
     private final TypeCodec<Everything> codec = Samples.codec(Everything.class);

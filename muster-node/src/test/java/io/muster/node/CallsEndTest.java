@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** Whatever happens to a node, each call gets an answer, and one that says what is known. */
 @Tag("L5")
 @Timeout(120)
+@Tag("deep")
 class CallsEndTest extends WithCluster {
     /** Longer than any test: an answer that only the deadline gives is none here. */
     private static final Duration LONG = Duration.ofMinutes(10);

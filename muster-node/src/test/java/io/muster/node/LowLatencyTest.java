@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** That such timing keeps one leader for as long as the machine keeps up is shown in virtual time, in the core. */
+@Tag("deep")
 class LowLatencyTest extends WithCluster {
     @Test
     void aClusterWithShortTimeoutsElectsReplacesItsLeaderAndLosesNothing() {

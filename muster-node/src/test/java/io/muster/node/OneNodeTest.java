@@ -212,7 +212,7 @@ class OneNodeTest extends WithCluster {
         Cluster wrong = Cluster.of(file, 1);
         DeploymentRejectedException rejected = assertThrows(DeploymentRejectedException.class, () -> wrong.start(0));
         String problem = rejected.problems().getFirst();
-        assertTrue(problem.startsWith("MUSTER-1508 muster.data.dir: cannot make the directory " + file), problem);
+        assertTrue(problem.startsWith("MUSTER-1508 muster.data.dir: cannot create the directory " + file), problem);
         assertTrue(problem.endsWith("name one that this process may write"), problem);
     }
 

@@ -32,12 +32,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every connection that a running node turns away is counted where an operator looks, and the node goes on. */
 @Timeout(120)
+@Tag("deep")
 class WireCountersTest {
     @TempDir
     Path directory;

@@ -25,9 +25,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a node whose data are damaged get them from the others again (F9). It puts its own aside only while a majority
- * of the voters runs without it, and says so itself: what damages one disk may damage all of them, at the same power
- * cut, and then the damaged data are the best that there are. Until then nothing is changed.
+ * Moves the damaged data of a node aside so that the node can resynchronize from its peers.
+ *
+ * <p>It acts only while a majority of the voters confirms that it runs without this node. One power failure can damage
+ * all disks, and then the damaged data is the best copy left.
  */
 public final class AutoRepair implements StartupPhase {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -90,13 +91,13 @@ public final class AutoRepair implements StartupPhase {
         try {
             done = data.repair(true);
         } catch (DeploymentRejectedException e) {
-            LOG.log(Level.INFO, "somebody looks at the directory, so the repair waits", e);
+            LOG.log(Level.INFO, "another process has the directory open, so the repair waits", e);
             return Optional.empty();
         }
         LOG.log(
                 Level.WARNING,
                 () -> "MUSTER-0203 node " + config.node().id() + " gets its data from " + well + " again. "
-                        + done.findings() + " Look at the disk"
+                        + done.findings() + " Check the disk"
                         + done.aside().map(path -> ", then delete " + path).orElse(""));
         return Optional.of(NodeStorage.Origin.joining(cluster));
     }
@@ -119,7 +120,7 @@ public final class AutoRepair implements StartupPhase {
     @Override
     public String missing() {
         return damage.getMessage() + ". Nothing was changed yet: this node gets its data from the others as soon as a"
-                + " majority of the voters runs without it; these run and have it for a member: " + well;
+                + " majority of the voters runs without it; running voters that list it as a member: " + well;
     }
 
     @Override

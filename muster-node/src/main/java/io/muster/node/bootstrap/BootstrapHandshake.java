@@ -13,8 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says and hears that has not opened its data yet: only whether it counts among those who could found a
- * cluster. One whose data are damaged does not, since it had a cluster, and may hold the last copy of it.
+ * The handshake policy of a node that has not opened its log.
+ *
+ * <p>It reports only whether the node may be an initial voter. A node with damaged data may not, because it may hold
+ * the last copy of a cluster.
  */
 public final class BootstrapHandshake implements HandshakePolicy {
     private final boolean founds;

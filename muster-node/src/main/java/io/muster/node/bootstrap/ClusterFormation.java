@@ -23,17 +23,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who founds a cluster, when addresses are known but not the ids behind them: asks each address for the id
- * of the node there, and answers the same question of others.
+ * Determines the initial voters when only addresses are configured, by asking each address for its node id.
  *
- * <p>Nothing is founded before every configured address has answered. With discovery there must be exactly as many
- * nodes as {@code muster.bootstrap.expect} says, and each of them must have counted as many. So an empty answer of a
- * name server never makes a cluster of one, and more nodes than expected never make two clusters: each would have
- * taken those whom it had heard first. As addresses are added to a name server one after the other, there is one set
- * of that size at most, as long as nobody counts himself before he is listed. Addresses that stay silent may be left
- * over from earlier; if they are fewer than those that answer, they hold nobody up for long.
+ * <p>No cluster forms before every configured address has answered. With discovery, exactly
+ * {@code muster.bootstrap.expect} nodes must answer, and each must have counted as many. So an empty DNS answer never
+ * forms a cluster of one, and surplus nodes never form two clusters. A node counts itself only once it is listed, so at
+ * most one set has the expected size. Silent addresses may be stale; they delay formation only briefly if they are
+ * fewer than those that answer.
  *
- * <p>Confined to the thread that calls it.
+ * <p>Not thread-safe.
  */
 public final class ClusterFormation implements StartupPhase {
     /** Between two questions to the same node, which may have a cluster by now. */
@@ -180,7 +178,7 @@ public final class ClusterFormation implements StartupPhase {
 
     @Override
     public String missing() {
-        String open = silent().isEmpty() ? "" : "waiting for an answer of " + silent();
+        String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
         String refused = door.rejections();
         if (joins) {
             return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
@@ -190,13 +188,14 @@ public final class ClusterFormation implements StartupPhase {
         }
         int expect = config.peers().bootstrapExpect();
         if (expect == 0) {
-            return "MUSTER-1506 nobody who has answered has a cluster that this node could join, and to found one"
-                    + " muster.bootstrap.expect must say how many nodes do" + (open.isEmpty() ? "" : "; " + open)
+            return "MUSTER-1506 no node that answered has a cluster to join; to bootstrap one,"
+                    + " muster.bootstrap.expect must give the number of initial voters"
+                    + (open.isEmpty() ? "" : "; " + open)
                     + trouble();
         }
         int count = initialVoters().size();
         return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + initialVoters()
-                + (count > expect ? "; these are too many to found a cluster, correct one of both" : "")
+                + (count > expect ? "; that is too many to bootstrap a cluster: correct the key or the addresses" : "")
                 + (open.isEmpty() ? "" : "; " + open)
                 + (lookedUp && !isListed() ? "; the address of this node is not listed yet" : "")
                 + trouble();

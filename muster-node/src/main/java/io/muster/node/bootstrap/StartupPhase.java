@@ -4,10 +4,7 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.transport.Transport;
 import java.util.Optional;
 
-/**
- * What a node waits for that cannot open its data yet. Hears the answers of others between its turns; confined to the
- * thread that calls it.
- */
+/** What a node waits for before it can open its log. Not thread-safe. */
 public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, AutoRepair {
     /**
      * Looks at what has been answered, and asks whoever is to be asked.

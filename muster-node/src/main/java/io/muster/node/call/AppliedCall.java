@@ -3,7 +3,7 @@ package io.muster.node.call;
 import io.muster.apply.Applied;
 
 /**
- * An entry that somebody waits for has been applied, and the loop has to do something about it.
+ * The result of an applied entry, for the call that waits for it.
  *
  * @param waiter who waits
  * @param index position of the entry

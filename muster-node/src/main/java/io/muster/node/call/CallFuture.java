@@ -10,9 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller waits on. Settling it never runs the caller's code on a thread of the node: a thread that waits in
- * {@link #get} is unparked and completes the future itself; if nobody waits, a new virtual thread completes it. So a
- * blocked caller costs one hop, and a continuation can never hold up loop or applier.
+ * The future of a call, which never runs the caller's code on a thread of the node.
+ *
+ * <p>A thread that waits in {@link #get} is unparked and completes the future itself. Otherwise a new virtual thread
+ * completes it.
  */
 public final class CallFuture<T> extends CompletableFuture<T> {
     /** Outcome that has been settled, though the future may not show it yet. */

@@ -14,9 +14,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door for calls: keeps their number and bytes bounded, and shuts when the node stops. Callers who block anyway may
- * wait in front of it until their deadline; they are bounded too. Everything it refuses is DEFINITE, since nothing has
- * left the caller. Safe for any number of threads.
+ * Bounds the number and the bytes of calls in flight, and refuses calls once the node stops.
+ *
+ * <p>A bounded number of blocking callers may wait for capacity until their deadline. Every refusal is DEFINITE.
+ * Thread-safe.
  */
 public final class CallLimiter {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);

@@ -5,8 +5,9 @@ import io.muster.GroupException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a group lasts: as long as the node, or until it is deleted. The loop ends it one turn before the group goes,
- * so that every call finds either the group or this.
+ * Records the deletion of a group and fails the calls that arrive afterwards.
+ *
+ * <p>The event loop ends the lifetime one iteration before it removes the group, so no call is lost in between.
  */
 public final class GroupLifetime {
     private final String group;

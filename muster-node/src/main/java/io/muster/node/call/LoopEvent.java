@@ -5,7 +5,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
 import java.util.List;
 
-/** What the other threads of the node tell the loop. */
+/** A message from another thread of the node to the event loop. */
 public abstract sealed class LoopEvent extends Mailbox.Item {
     public final int group;
 

@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session under which this node's calls are known to all replicas, and which of its numbers still matter: the
- * replicas keep an answer until it has certainly arrived, so the lowest number without an arrived answer travels with
- * every command.
+ * The deduplication session of this node in one group.
  *
- * <p>At most {@value #WINDOW} numbers are between the lowest and the newest. When a call that hangs uses the window
- * up, the node goes on with a new session, and what the old one knows expires in its time. Safe for any number of
- * threads.
+ * <p>Replicas keep a result until it has reached the caller, so each command carries the lowest sequence number that is
+ * still unanswered.
+ *
+ * <p>At most {@value #WINDOW} numbers lie between that one and the newest. If a hung call exhausts the window, the node
+ * opens a new session and the old one expires. Thread-safe.
  */
 public final class NodeSession {
     /** Less than the replicas keep of a session, so that nothing open is ever forgotten there. */

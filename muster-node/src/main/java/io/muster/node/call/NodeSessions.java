@@ -7,7 +7,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of this node in one group: one at a time, another one when it is used up or gone. Safe for many threads.
+ * Holds the current session of this node in one group, and replaces it when it is exhausted or expired.
+ *
+ * <p>Thread-safe.
  */
 public final class NodeSessions {
     private static final int REFUSED_MAX = 1 << 14;

@@ -3,7 +3,7 @@ package io.muster.node.call;
 import io.muster.MusterException;
 import org.jspecify.annotations.Nullable;
 
-/** One read that waits until this node is far enough. */
+/** A read that waits until this node has applied enough entries. */
 public final class ReadCall extends Request {
     /** What it waits for. */
     public enum Need {

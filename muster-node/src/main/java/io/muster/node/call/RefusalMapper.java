@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Says refusals of the core in the words of the API, and sends them through the wire as a text that starts with a code.
- */
+/** Converts refusals of the Raft core to API exceptions, and to and from their text on the wire. */
 public final class RefusalMapper {
     private static final Duration SOON = Duration.ofMillis(100);
 

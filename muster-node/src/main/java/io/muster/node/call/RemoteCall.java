@@ -1,8 +1,9 @@
 package io.muster.node.call;
 
 /**
- * A write that another node forwarded to this leader. It is answered once and never forwarded again, so calls cannot
- * go in circles.
+ * A write that another node forwarded to this leader.
+ *
+ * <p>It is answered once and never forwarded again, so calls cannot loop.
  *
  * @param peer node key of the asking node
  * @param token its name for the call

@@ -2,7 +2,7 @@ package io.muster.node.call;
 
 import io.muster.duty.Mailbox;
 
-/** What callers ask of the loop. */
+/** A request from a caller to the event loop. */
 public abstract sealed class Request extends Mailbox.Item permits WriteCall, ReadCall, Request.Run {
     public final int group;
 

@@ -9,8 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One logical write of this node, through all its attempts: the same command id each time, so that it counts once.
- * What is known about its outcome lives here, because it decides between DEFINITE and UNKNOWN.
+ * One logical write of this node, across all its attempts.
+ *
+ * <p>Every attempt has the same command id. The call records whether an attempt may have reached a log, which decides
+ * between DEFINITE and UNKNOWN.
  */
 public final class WriteCall extends Request implements Waiter {
     public final EntryKind kind;

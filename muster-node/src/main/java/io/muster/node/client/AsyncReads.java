@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads for callers that must not wait on their thread, as those of a simulation, which all share one. Every {@link
- * io.muster.Group} is one of these.
+ * Non-blocking reads, for callers that share one thread, as in a simulation.
+ *
+ * <p>Every {@link io.muster.Group} of this runtime implements it.
  */
 public interface AsyncReads {
     /**

@@ -39,7 +39,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One group as callers see it. Encodes and checks on the caller's thread, then leaves everything to the loop. */
+/**
+ * Implements the API of one group.
+ *
+ * <p>It encodes and checks a call on the caller's thread and passes it to the event loop.
+ */
 public final class GroupHandle implements Group, AsyncReads {
     /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
     private static final Duration GRACE = Duration.ofSeconds(2);
@@ -179,7 +183,7 @@ public final class GroupHandle implements Group, AsyncReads {
                 ? null
                 : new CommandRejectedException(
                         CommandRejectedException.Reason.NOT_ENCODABLE,
-                        "these bytes are no command of group " + name + ": " + fault,
+                        "these bytes are not a command of group " + name + ": " + fault,
                         callId);
     }
 
@@ -252,7 +256,7 @@ public final class GroupHandle implements Group, AsyncReads {
         if (e.getCause() instanceof MusterException failure) {
             return failure;
         }
-        throw new IllegalStateException("a call ended with something that is no failure of ours", e);
+        throw new IllegalStateException("a call failed with an unexpected exception", e);
     }
 
     @Override

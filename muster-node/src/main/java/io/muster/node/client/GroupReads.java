@@ -32,9 +32,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of one group, on the threads of their callers. Each level is a question that is answered again and again until
- * the answer is yes: may the state of this node be read now? The loop is asked only for what is not known already, so
- * most reads below LINEARIZABLE touch no other thread. Nothing is locked while a read waits.
+ * Runs the reads of one group on their callers' threads.
+ *
+ * <p>Each consistency level is a condition on the local state. The event loop is asked only when published values
+ * cannot decide it, so most reads below LINEARIZABLE involve no other thread. A waiting read holds no lock.
  */
 public final class GroupReads {
     /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
@@ -169,7 +170,7 @@ public final class GroupReads {
         /** Asks the loop for what is missing. */
         CallFuture<Boolean> ask(boolean waits) {
             if (level == Consistency.BOUNDED && confirmed && deadline - environment.nanoTime() <= 0) {
-                throw new ReadTimeoutException("no answer of the quorum was young enough");
+                throw new ReadTimeoutException("no confirmation from the quorum was recent enough");
             }
             ReadLeases.Lease lease = level == Consistency.LEASE ? lease() : null;
             if (lease != null) {

@@ -4,7 +4,7 @@ import io.muster.Member;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Watches} look at: each answer is as of now. Any number of threads. */
+/** The current facts about a group that {@link Watches} evaluates. Thread-safe. */
 public interface GroupView {
     /** Id of the leader, null if none is known that must have a quorum. */
     default @Nullable String leader() {

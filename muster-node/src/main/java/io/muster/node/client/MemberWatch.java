@@ -9,8 +9,9 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * Waits for a number of members. Apart from other conditions since there is code of a caller in it, which may take its
- * time or throw: so the loop only says when to look again, and a virtual thread looks.
+ * Waits for a number of members that match a caller's predicate.
+ *
+ * <p>The predicate may block or throw, so it runs on a virtual thread and not on the event loop.
  */
 final class MemberWatch implements Watches.Watch<List<Member>> {
     private final Predicate<? super Member> wanted;

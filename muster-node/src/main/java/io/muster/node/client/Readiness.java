@@ -113,8 +113,8 @@ public final class Readiness {
 
     private @Nullable Reason ofMembership(Membership group, boolean quorum) {
         PeerAdmission admission = context.peerAdmission();
-        String rejection = admission.rejectionReason();
-        if (rejection != null && (admission.quarantined() || !quorum)) {
+        String rejection = admission.identity().rejectionReason();
+        if (rejection != null && (admission.identity().isQuarantined() || !quorum)) {
             return Reason.of(rejection);
         }
         if (group.member(context.self()) != null) {

@@ -7,7 +7,7 @@ import io.muster.node.state.GroupStateMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One group of a node that has its cluster. */
+/** The {@link GroupView} of a group on a running node. */
 public record RunningGroupView(
         GroupDriver driver, GroupStateMachine state, StatusView view, NodeEnvironment environment)
         implements GroupView {

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group as one client sees it: notes in the client's session how far each of its calls has seen. */
+/** A group bound to a client session, which records the index that each call has seen. */
 final class SessionGroup implements Group, AsyncReads {
     private static final UUID UNKNOWN = new UUID(0, 0);
 
@@ -55,7 +55,8 @@ final class SessionGroup implements Group, AsyncReads {
             return 0;
         }
         if (token != null && !token.cluster().equals(ours) && !ours.equals(UNKNOWN)) {
-            throw new SessionTokenException("it is of cluster " + token.cluster() + ", and this is cluster " + ours);
+            throw new SessionTokenException(
+                    "it belongs to cluster " + token.cluster() + ", and this is cluster " + ours);
         }
         return token == null ? 0 : token.index();
     }

@@ -24,8 +24,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts together what this node knows about a group, and judges whether it is ready. Reads what others publish and
- * waits for nobody. Any number of threads.
+ * Builds the status of a group from values that other threads publish.
+ *
+ * <p>It never blocks. Thread-safe.
  */
 public final class StatusView {
     /** A member is behind if it lacks more entries than are usually on their way. */
@@ -163,7 +164,7 @@ public final class StatusView {
     private @Nullable String warning(PublishedStatus seen, long now) {
         String warning = node.warning();
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
-                ? "MUSTER-0102 this group begins when most members run a version that has it"
+                ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"
                 : warning;
     }
 

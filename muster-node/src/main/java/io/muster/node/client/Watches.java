@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits for something to become true of a group. The loop looks at all of them every few ticks, since some
- * conditions become true by the mere passing of time; so a future that its owner has ended goes then, too. They belong
- * to the group from before there is a cluster until the node has ended. Any number of threads.
+ * Holds the conditions on one group that callers wait for.
+ *
+ * <p>The event loop checks all of them every few ticks, because time alone can make one true, and drops cancelled ones.
+ * The conditions exist from before bootstrap until the node stops. Thread-safe.
  */
 public final class Watches implements Conditions {
     private static final int OPEN_MAX = 10_000;

@@ -10,9 +10,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Delivers events in order, one at a time, on a virtual thread that lives only while there are any. A slow listener
- * delays other listeners and never the loop; if it is so slow that the queue is full, the oldest events go and that is
- * logged. Events wait for the first listener: whoever starts a node and then listens misses nothing of its start.
+ * Delivers cluster events to listeners, in order, on a virtual thread.
+ *
+ * <p>A slow listener delays other listeners but never the event loop. When the queue is full, the oldest events are
+ * dropped with a warning. Events are kept until the first listener registers.
  */
 public final class EventHub {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);

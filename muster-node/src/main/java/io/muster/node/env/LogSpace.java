@@ -1,6 +1,6 @@
 package io.muster.node.env;
 
-/** What room the log has. */
+/** How much disk space the log has left. */
 public enum LogSpace {
     /** Enough for everything, as far as is known. */
     AMPLE,

@@ -23,9 +23,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything outside of a node that it touches: sockets, files, clocks, randomness and threads. A node reaches them
- * here and nowhere else, so that a simulation which puts its own in their place runs the whole rest of the node as it
- * is. The defaults are what production runs on.
+ * A node's only access to sockets, files, clocks, randomness and threads.
+ *
+ * <p>The defaults are the production implementations. The simulator replaces them and runs the rest of the node
+ * unchanged.
  */
 public interface NodeEnvironment {
     /** Sockets, files, clocks and threads as they are. */

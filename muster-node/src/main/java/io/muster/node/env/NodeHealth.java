@@ -16,8 +16,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the node is in its life, and what has ended its part in the cluster. The first failure stays; a node that has
- * failed is never well again, only a new one is. Safe for any number of threads.
+ * Holds the life-cycle phase of a node and the failure that halted it.
+ *
+ * <p>The first failure is final for this process. Thread-safe.
  */
 public final class NodeHealth {
     /** What kind of failure it was: it decides what callers are told. */
@@ -186,7 +187,7 @@ public final class NodeHealth {
     public MusterException refusal(@Nullable CommandId id) {
         Failure seen = failure.get();
         if (seen == null) {
-            return new NotReadyException(phase.get(), "this node stops; call another one", id);
+            return new NotReadyException(phase.get(), "this node is stopping; call another one", id);
         }
         return switch (seen.part) {
             case LOG -> new StorageException(seen.reason, Outcome.DEFINITE, seen.text, id);

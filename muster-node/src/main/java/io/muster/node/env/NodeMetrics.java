@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counters of one node, by the names under which they are published. Safe for any number of threads. */
+/** The counters of one node, by their published names. Thread-safe. */
 public final class NodeMetrics {
     private final LongAdder written = new LongAdder();
     private final LongAdder definite = new LongAdder();

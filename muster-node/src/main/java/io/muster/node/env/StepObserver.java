@@ -7,7 +7,7 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Status;
 import java.util.List;
 
-/** Looks over the shoulder of the replicas of a node: for checks of invariants in a simulation. Called by the loop. */
+/** Observes each step of a node's replicas, for invariant checks in a simulation. Called by the event loop. */
 public interface StepObserver {
     /**
      * A replica was made from what storage holds, and will take its first step next.

@@ -5,8 +5,9 @@ import io.muster.raft.ElectionTiming;
 import java.time.Duration;
 
 /**
- * Turns time into the ticks that the core counts in: absolute numbers, so that a loop that was late gives the core the
- * true time in one tick. Immutable, for any number of threads.
+ * Converts time to the ticks of the Raft core.
+ *
+ * <p>Ticks are absolute, so a delayed loop catches up with a single tick. Immutable.
  */
 public final class TickClock {
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();

@@ -18,15 +18,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Which groups there are besides those that the application brings along: replicated state like any other, in a group
- * of its own. Each group has an id that no other one has had, so nothing of a deleted group can reach the next one of
- * its name.
+ * The replicated list of groups that were created at run time.
  *
- * <p>A deleted group keeps its name until so many members have let go of it that the others cannot decide anything in
- * it any more. Else a slow majority could go on with it, and take writes that are meant for its successor.
+ * <p>Ids are never reused, so nothing of a deleted group reaches a later group of the same name.
  *
- * <p>Changed by the applier, read by anybody: each entry is what it was at some time, and none is older than
- * {@link #version} was when it was asked for.
+ * <p>A deleted group keeps its name until too few members run it to form a quorum. Otherwise a slow majority could
+ * accept writes that are meant for its successor.
+ *
+ * <p>The applier changes the catalog; any thread may read it. No entry is older than a {@link #version} read before it.
  */
 public final class GroupCatalog implements StateMachine<GroupCatalog.Order, GroupCatalog.Answer> {
     private static final long IDS = 1L << 31;

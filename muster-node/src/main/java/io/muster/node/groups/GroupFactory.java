@@ -33,7 +33,7 @@ import io.muster.spi.CommandHandler;
 import java.util.random.RandomGenerator;
 
 /**
- * Wires the parts of one group, before the loop starts or on it.
+ * Creates the components of one group, before the event loop starts or on it.
  *
  * @param declared how many groups run as long as the node
  * @param clock ticks

@@ -44,11 +44,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets those groups run here that the {@link GroupCatalog} lists, and ends the others. It only compares the two, so it
- * makes no difference whether a change came as an entry, with a snapshot, or while this node was down.
+ * Starts and stops the groups of this node so that they match the {@link GroupCatalog}.
  *
- * <p>Nothing begins before this node has heard from a quorum which groups there are: with an old catalogue it could
- * vote in a group that it has left, and that the others count as ended.
+ * <p>It compares the two, so a change may arrive as an entry, with a snapshot, or during downtime.
+ *
+ * <p>No group starts before a quorum has confirmed the catalog. With a stale catalog this node could vote in a group
+ * that has ended.
  */
 @ConfinedTo("loop")
 public final class GroupReconciler {
@@ -293,7 +294,7 @@ public final class GroupReconciler {
         if (created.ending) {
             return;
         }
-        String problem = taken ? "the application brings along another group of that name" : group.problem;
+        String problem = taken ? "the application has a static group of that name" : group.problem;
         CommandHandler handler = group.handler;
         if (handler == null || taken) {
             LOG.log(

@@ -12,7 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of a node by name. Changed by the loop, read by anybody: each change makes another map. */
+/**
+ * The groups of a node by name.
+ *
+ * <p>The event loop replaces the map on each change; any thread may read it.
+ */
 public final class GroupTable {
     /** Why the group with this id cannot run here. */
     private record Absence(int id, String why) {}
@@ -92,9 +96,9 @@ public final class GroupTable {
         boolean complete = known;
         GroupCatalog.Listed listed = catalog.groups().get(name);
         if (!complete || (listed != null && !listed.deleted())) {
-            throw new NotReadyException(Phase.RECOVERING, "group '" + name + "' has not begun on this node", null);
+            throw new NotReadyException(Phase.RECOVERING, "group '" + name + "' has not started on this node", null);
         }
-        throw new GroupException(GroupException.Reason.GONE, name, "there is none, as far as this node knows", null);
+        throw new GroupException(GroupException.Reason.GONE, name, "this node knows no such group", null);
     }
 
     /** From now on what the catalogue lacks does not exist. Loop only, as all that follows. */

@@ -5,7 +5,7 @@ import io.muster.raft.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** How far a state is behind what its leader has committed. */
+/** Measures how long the applied state has been behind the leader's commit index. */
 @ConfinedTo("loop")
 public final class ApplyLag {
     /** Commits within this part of the lag share one time, the earliest: so there are some hundred at the very most. */

@@ -10,7 +10,7 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 
 /**
- * What one group is made of.
+ * The dependencies of one group's components.
  *
  * @param id id in records and frames
  * @param name name in the API

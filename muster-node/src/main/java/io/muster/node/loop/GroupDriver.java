@@ -42,8 +42,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the replica of one group: gives it what happened, and carries out what it asks for. Everything about a group
- * that the loop owns hangs here, so that a node with many groups has many of these and nothing else changes.
+ * Drives the Raft replica of one group: passes inputs to it and dispatches its effects.
+ *
+ * <p>It owns everything that the event loop keeps for the group.
  */
 @ConfinedTo("loop")
 public final class GroupDriver {

@@ -9,9 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a node, and which of them have anything to do: a turn of the loop costs what happens in it, not how
- * many groups there are. A group gets a tick when one is due, and now and then although none is, since some of what
- * hangs on it looks after itself without hurry.
+ * Tracks which groups need a tick or have work to finish in the current loop iteration.
+ *
+ * <p>The cost of an iteration depends on its work, not on the number of groups. Every group also gets an occasional
+ * tick for its maintenance.
  */
 @ConfinedTo("loop")
 final class GroupScheduler {

@@ -30,9 +30,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that owns the sockets and all Raft state. A turn: read what came, give it to the replicas together
- * with what the log thread, the applier and the callers left, then carry out everything that was asked for, with one
- * unit for the log and the messages of all groups together. It blocks in one place only, in {@link Transport#poll}.
+ * The event loop: the one thread that owns the sockets and all Raft state.
+ *
+ * <p>An iteration passes received messages, log and applier events, and calls to the replicas. It then carries out
+ * their effects, with one write batch for all groups. The loop blocks only in {@link Transport#poll}.
  */
 @ConfinedTo("loop")
 public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Outlets {

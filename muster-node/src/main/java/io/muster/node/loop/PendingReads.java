@@ -19,12 +19,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that have to wait. All that wait for the quorum when a turn of the loop ends share one question; those who come
- * while it is under way share the next one. A question that got no answer is asked again under a new number, since an
- * old number might still be confirmed by an answer that was under way before the read came. Reads that are content with
- * the word of a leader ask a question of their own, which costs less.
+ * Batches the reads that wait for a read index or for the state to reach it.
  *
- * <p>When the index is known and applied here, the caller runs its query itself, under the shared lock.
+ * <p>All reads that wait at the end of a loop iteration share one ReadIndex request. An unanswered request is repeated
+ * under a new id, because a reply to the old id may predate a read. Lease reads use a separate, cheaper request.
+ *
+ * <p>When the index is applied, the caller runs its query under the shared lock.
  */
 @ConfinedTo("loop")
 final class PendingReads {

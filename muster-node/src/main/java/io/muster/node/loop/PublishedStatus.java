@@ -3,7 +3,7 @@ package io.muster.node.loop;
 import io.muster.raft.Status;
 
 /**
- * What the loop publishes about a group, for everybody to read.
+ * The status of a group as the event loop publishes it to other threads.
  *
  * @param status the replica's own view
  * @param leadingTerm term that this node leads, with an entry of it committed; 0 if it does not

@@ -4,8 +4,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the loop has learned about a group that lets callers read without asking it: that this node leads with a lease,
- * or how old its state is at most. Written by the loop, read by any thread.
+ * Holds the leader lease and the staleness bound that let callers read without asking the event loop.
+ *
+ * <p>The loop writes the state; any thread may read it.
  */
 public final class ReadLeases {
     /**

@@ -10,8 +10,9 @@ import io.muster.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of the replica of one group. Before anything that happens it is told what it has to know for that: whether
- * its configuration still means this node, and what time it is. A {@link StepObserver} sees each of them.
+ * Passes inputs to one replica, preceded by the current tick and any change of this node's identity.
+ *
+ * <p>A {@link StepObserver} sees each step.
  */
 @ConfinedTo("loop")
 final class ReplicaSteps {

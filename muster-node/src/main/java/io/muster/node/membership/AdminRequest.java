@@ -19,9 +19,10 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody asks the leader of a group for: other members, or another leader. It says what shall be and not what to
- * do, so that it may be asked any number of times. On the wire a MessagePack map {@code {members: [[id, kind, address],
- * ..]}} or {@code {leader: key}}; unknown keys are skipped.
+ * A request to a group's leader for a membership change or a leadership transfer.
+ *
+ * <p>It states the desired result, so it is idempotent. The encoding is a MessagePack map, {@code {members: [[id, kind,
+ * address], ..]}} or {@code {leader: key}}. Unknown keys are skipped.
  *
  * @param changes what shall become of which node; empty to ask for another leader
  * @param leader node key of the next leader, 0 for whoever is best prepared
@@ -110,8 +111,8 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         if (!open.isEmpty() && !voters.isEmpty()) {
             demandState(voters.values());
             if (voters.keySet().stream().noneMatch(mayLead::test)) {
-                throw new IllegalArgumentException("nobody could lead any more: " + ids(voters.values())
-                        + " never do, by their muster.leadership.preference");
+                throw new IllegalArgumentException("no node could lead any more: " + ids(voters.values())
+                        + " never lead because of their muster.leadership.preference");
             }
         }
         return open;
@@ -148,14 +149,14 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         if (voters.stream().allMatch(voter -> voter.witness() || voter.address().isEmpty())) {
             throw new IllegalArgumentException("it is not known yet whether a voter with a state would be left: "
                     + ids(voters)
-                    + " have not spoken with this leader since it was started. Ask again soon");
+                    + " have not connected to this leader since it started. Retry shortly");
         }
     }
 
     private static Standing next(MemberChange change, Standing present) {
         if (present == Standing.GONE
                 && (change.kind() == MemberChange.Kind.PROMOTE || change.kind() == MemberChange.Kind.DEMOTE)) {
-            throw new IllegalArgumentException("node '" + change.id() + "' is no member: add it first");
+            throw new IllegalArgumentException("node '" + change.id() + "' is not a member: add it first");
         }
         return switch (change.kind()) {
             case ADD, ADD_LEARNER -> present == Standing.GONE ? Standing.LEARNER : present;
@@ -223,7 +224,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         List<MemberChange> changes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             if (in.array() != 3 || count > CHANGES_MAX) {
-                throw new IllegalArgumentException("no list of changes");
+                throw new IllegalArgumentException("malformed list of changes");
             }
             changes.add(new MemberChange(in.string(), MemberChange.Kind.valueOf(in.string()), in.string()));
             in.end();

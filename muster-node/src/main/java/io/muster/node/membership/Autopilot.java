@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a leader does for the members of its group without being asked: takes in who wants to join, gives a learner its
- * vote when that holds the log, takes members in again that have lost their data, removes {@link DeadMemberCleanup}, and
- * writes into the log by which data and address each member is known. It only says what is due; one change is made at a
- * time.
+ * Computes the membership changes that a leader makes without a request.
+ *
+ * <p>It admits joining nodes, promotes learners that have caught up, readmits members that lost their data, removes
+ * dead members, and records each member's directory id and address. One change runs at a time.
  */
 @ConfinedTo("loop")
 final class Autopilot {
@@ -121,7 +121,7 @@ final class Autopilot {
         }
         for (Membership.Member member : group.members()) {
             MemberInfo logged = MemberInfo.of(member);
-            long shown = node.peerAdmission().data(member.key());
+            long shown = node.peerAdmission().peerRegistry().data(member.key());
             if (member.key() == node.self() || !IdentityFence.isOther(logged.data(), shown)) {
                 continue;
             }

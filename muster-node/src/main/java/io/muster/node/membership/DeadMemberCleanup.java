@@ -13,9 +13,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members from whom a leader has heard nothing for so long that they shall go ({@code muster.autopilot.dead-after}). A
- * voter goes only if enough others are left, so the place of one of three is kept until another one has taken it. The
- * time counts from the beginning of a leadership: what an earlier one has seen may have changed since.
+ * Finds members that have been disconnected for longer than {@code muster.autopilot.dead-after}.
+ *
+ * <p>A voter is removed only if enough voters remain. The time counts from the start of the current leadership.
  */
 @ConfinedTo("loop")
 final class DeadMemberCleanup {

@@ -14,9 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose word counts in one group. A member that has lost its data is taken in again by one group after the other. In
- * those that have not done so yet it is still known by the old data, and these have acknowledged entries and given
- * votes that the new ones know nothing of: there it elects nobody, and nothing is decided by its answers.
+ * Drops, in one group, the votes and acknowledgements of a member whose data directory was replaced.
+ *
+ * <p>Groups readmit such a member one after the other. Until a group has done so, it relies on entries and votes that
+ * the new directory does not hold.
  */
 @ConfinedTo("loop")
 public final class IdentityFence {
@@ -67,7 +68,7 @@ public final class IdentityFence {
 
     /** By this group alone: the log of another one, from which this node was removed, will never know more. */
     private boolean mayAsk(long key) {
-        return !others.isBehind(key) || (newest.get().member(key) != null && knows(key));
+        return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
     }
 
     /**
@@ -76,7 +77,7 @@ public final class IdentityFence {
      */
     public boolean says(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;
-        return !election || (!others.silenced() && began() && knows(self));
+        return !election || (others.identity().mayVote() && began() && knows(self));
     }
 
     /**
@@ -116,10 +117,10 @@ public final class IdentityFence {
             long named = MemberInfo.of(member).data();
             // while a change takes its vote away the old one counts as well, and that was given by other data
             boolean leaves = member.outgoing() && member.standing() != Standing.VOTER;
-            boolean doubted = strangers.contains(key) || others.isBehind(key);
+            boolean doubted = strangers.contains(key) || others.peerRegistry().isAheadOfLog(key);
             boolean other = key == self
                     ? !others.isMeant(group, named)
-                    : isOther(named, others.data(key)) || (doubted && named == 0);
+                    : isOther(named, others.peerRegistry().data(key)) || (doubted && named == 0);
             if (other || (doubted && leaves)) {
                 found.add(key);
             }

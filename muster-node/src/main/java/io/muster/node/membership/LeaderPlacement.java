@@ -5,7 +5,7 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.peer.NodePorts;
-import io.muster.node.peer.PeerAttributes;
+import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Status;
 import io.muster.raft.quorum.VoterSet;
 import java.time.Duration;
@@ -18,13 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the leader of one group transfers leadership, and to which voter.
  *
- * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, and when a voter with a higher
- * priority is available.
+ * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, and when a voter with a
+ * higher priority is available.
  */
 @ConfinedTo("loop")
 public final class LeaderPlacement {
     private static final long HOLD_NANOS_MAX = Duration.ofMinutes(1).toNanos();
-    private static final MembershipCoordinator.Answer IGNORED = refusal -> {};
 
     /** Submits a transfer to the replica. */
     interface Transfers {
@@ -55,7 +54,7 @@ public final class LeaderPlacement {
         this.priority = new LeaderPriority(node.config(), peer -> node.connected(peer) ? peers().eagerness(peer) : 0);
     }
 
-    private PeerAttributes peers() {
+    private PeerRegistry peers() {
         return node.peerAdmission().peerRegistry();
     }
 
@@ -73,15 +72,15 @@ public final class LeaderPlacement {
     /** Transfers leadership to any suitable voter. Callers repeat this until another node leads. */
     public void stepAside(Status seen) {
         if (leads && seen.successor() == 0) {
-            transfer(0, IGNORED);
+            transfer(0, refusal -> {});
         }
     }
 
     /**
      * Returns why this leader cannot append a command now, or null if it can.
      *
-     * <p>Other voters may have free space, so leadership rotates among them. If all are full, each leads longer than the
-     * last time, so that reads are not disturbed.
+     * <p>Other voters may have free space, so leadership rotates among them. If all are full, each leads longer than
+     * the last time, so that reads are not disturbed.
      */
     public @Nullable MusterException full(@Nullable CommandId id, long now) {
         MusterException full = node.full(id, uncommitted);
@@ -102,7 +101,7 @@ public final class LeaderPlacement {
             holdNanos = rotatedTo == 0 ? election.toNanos() : Math.min(2 * holdNanos, HOLD_NANOS_MAX);
             rotateAt = now + holdNanos;
             rotatedTo = next;
-            transfer(next, IGNORED);
+            transfer(next, refusal -> {});
         }
     }
 
@@ -117,7 +116,7 @@ public final class LeaderPlacement {
     void maybeYield(Status seen, long now) {
         long preferred = priority.due(seen, now);
         if (preferred != 0) {
-            transfer(preferred, IGNORED);
+            transfer(preferred, refusal -> {});
         }
     }
 

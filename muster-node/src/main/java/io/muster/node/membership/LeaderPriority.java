@@ -8,12 +8,11 @@ import java.util.Comparator;
 import java.util.function.LongToIntFunction;
 
 /**
- * Finds a voter that shall lead rather than this node, by preference and priority. It has no hurry: the same voter must
- * have been in contact and close to the end of the log at each of several looks, one every election timeout. From one
- * look to the next it must have stored all that the log held before: one whose disk is full is close to the end as long
- * as little is written, and would be given the leadership in vain. Each handover makes the next one wait twice as long,
- * so that a node which never leads for long does not take the leadership from the others again and again; an hour later
- * that is forgotten.
+ * Finds a voter that should lead instead of this node because it has a higher priority.
+ *
+ * <p>The same voter must be connected and caught up at several checks in a row, one per election timeout. It must also
+ * store new entries between checks, which excludes a voter with a full disk. Each transfer doubles the wait for the
+ * next, so an unstable node does not take the leadership repeatedly. The wait is reset after an hour.
  */
 @ConfinedTo("loop")
 final class LeaderPriority {

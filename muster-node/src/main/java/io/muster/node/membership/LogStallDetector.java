@@ -3,7 +3,7 @@ package io.muster.node.membership;
 import io.muster.duty.ConfinedTo;
 import io.muster.raft.Status;
 
-/** Notices a log that has something to write and does not get on: a disk that hangs tells nobody that it does. */
+/** Detects a log that has pending writes and makes no progress, as with a hung disk. */
 @ConfinedTo("loop")
 final class LogStallDetector {
     private long durable = -1;

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks after who the members of a group are and who leads it: takes motions to the leader, and where that is here puts
- * them to the replica, together with those of the {@link Autopilot}.
+ * Routes membership and transfer requests to the leader of a group, and submits them there.
+ *
+ * <p>On the leader it also submits the changes of the {@link Autopilot}.
  */
 @ConfinedTo("loop")
 public final class MembershipCoordinator {
@@ -141,7 +142,7 @@ public final class MembershipCoordinator {
                                 ? Payload.EMPTY
                                 : Payload.wrap(RefusalMapper.text(refusal).getBytes(StandardCharsets.UTF_8))));
         if (adminRequest == null) {
-            answer.accept(impossible("the leader does not understand the question; upgrade it"));
+            answer.accept(impossible("the leader does not understand the request; upgrade it"));
         } else if (leads) {
             put(adminRequest, answer);
         } else {
@@ -185,7 +186,7 @@ public final class MembershipCoordinator {
             answer.accept(new MembershipException(
                     MembershipException.Reason.NOT_CAUGHT_UP,
                     "node " + node.nameOf(silent.key())
-                            + " had lost its data, and votes as soon as it has heard that it was taken in again"));
+                            + " lost its data and can vote once it learns that it was readmitted"));
         } else {
             long request = ++requests;
             asked.put(request, answer);

@@ -10,7 +10,7 @@ import io.muster.raft.Status;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is told of the members of a group: only what is committed, and only when the change has come to its end. */
+/** Derives membership events from the committed, completed configuration changes of a group. */
 @ConfinedTo("loop")
 public final class MembershipEvents {
     private final String group;

@@ -17,11 +17,12 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the members may be reached. It only ever helps to find somebody: who they are stands in the log. What was
- * configured here or found out by asking counts more than what the log says, which may be old. Addresses without an id
- * are asked for it, and asked again when the node that was there is out of reach, since another one may be there now.
+ * Holds the network address of each member.
  *
- * <p>Changed by the loop, read by anybody.
+ * <p>Only the log decides who is a member. A configured or probed address outranks the one in the log, which may be
+ * old. An address without a node id is probed, and probed again when its node becomes unreachable.
+ *
+ * <p>The event loop writes the state; any thread may read it.
  */
 public final class AddressBook {
     private static final int TOLD_MAX = 256;

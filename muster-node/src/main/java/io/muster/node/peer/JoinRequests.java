@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Nodes that want to become members, and members that have lost their data and want to be so again. */
+/** Holds the pending requests of nodes that want to be admitted or readmitted. */
 @ConfinedTo("loop")
 public final class JoinRequests {
     /** Whoever wants something asks again at least every two seconds. */

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is a member of any group of this node, by the newest configuration of each, committed or not. It gives names and
- * addresses; who votes about what is the business of each group alone.
+ * A cached list of the members of all groups on this node, by each group's newest configuration.
  *
- * <p>Changed by the loop, read by anybody.
+ * <p>It supplies names and addresses; each group decides alone who votes. The event loop writes it; any thread may read
+ * it.
  */
 public final class KnownMembers {
     private volatile Map<Long, MemberInfo> members = Map.of();

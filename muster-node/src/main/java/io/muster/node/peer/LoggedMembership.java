@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the members are by the logs of this node, and by which data they are known there.
+ * Answers from the current logs who the members are and which directory id each one has.
  *
  * @param groups state of all groups
  * @param staticGroups state of those that every member has at any time
@@ -125,6 +125,21 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> st
         return member != null
                 && member.standing() == Standing.VOTER
                 && MemberInfo.of(member).data() != 0;
+    }
+
+    /**
+     * Whether the newest configuration of every group that has the node lists this directory as a learner without an
+     * outgoing vote. A leader appends such an entry only after the change that ended any earlier vote is committed.
+     */
+    boolean admittedAsLearner(long key, long data) {
+        return known()
+                && !lacks(key)
+                && groups.get().stream()
+                        .map(each -> each.membership().member(key))
+                        .allMatch(member -> member == null
+                                || (member.standing() == Standing.LEARNER
+                                        && !member.outgoing()
+                                        && MemberInfo.of(member).data() == data));
     }
 
     /** Whether one of the groups names these data already; the others may be behind. */

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a configuration in the log says of a member besides its key and its vote. A MessagePack map of {@code id},
- * {@code at}, {@code data}, {@code rises} and {@code witness}; all but the id are left out while not known or not so,
- * unknown keys are skipped.
+ * The data about a member that a configuration entry stores beside its key and its vote.
+ *
+ * <p>The encoding is a MessagePack map of {@code id}, {@code at}, {@code data}, {@code rises} and {@code witness}.
+ * Unknown or false values are omitted, and unknown keys are skipped.
  *
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known

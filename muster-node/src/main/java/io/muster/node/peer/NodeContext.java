@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The node as its groups see it. */
+/** Gives the groups of a node access to its transport, peers, health and metrics. */
 public final class NodeContext implements NodePorts {
     /** Which part of the last segment may be on its way at a time: else its reserve would be used up by that. */
     private static final int UNDERWAY = 16;
@@ -113,7 +113,7 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public void distrust(long key) {
-        peerAdmission.distrust(key);
+        peerAdmission.peerRegistry().distrust(key);
         addresses.renew(List.of(key));
     }
 

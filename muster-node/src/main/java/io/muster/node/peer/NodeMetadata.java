@@ -9,13 +9,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must not forget about its own data and about whom it has met. By it the members notice one of them that
- * comes back without what it had acknowledged: with another data directory (F12), or with an old one (F13).
+ * The durable identity of this node's data directory and of the peers that it has met.
+ *
+ * <p>Members use it to detect a node that returns without what it acknowledged: with a new directory or with an old
+ * copy.
  *
  * @param data random number of the data directory
  * @param starts how often it was started, 0 if it keeps nothing
- * @param quarantined whether members have refused this node because its data are not what they were: it must not vote before
- *     it was taken in again
+ * @param quarantined whether members have refused this node because its data are not what they were: it must not vote
+ *     before it was taken in again
  * @param joins whether it came to a cluster that existed already, and so founds none
  * @param met the others by their keys
  * @param witness whether a witness has made this directory, so that there is no state in it
@@ -74,7 +76,7 @@ public record NodeMetadata(
             long back = now.starts - starts - 1;
             return back >= earlier.size() || earlier.get((int) back) == life
                     ? null
-                    : met + ", of which these data do not know";
+                    : met + ", which this directory does not record";
         }
     }
 

@@ -13,9 +13,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code node.diary}: the {@link NodeMetadata} of a data directory. Two slots of 8 KiB are written in turn, so that one is
- * always whole. A diary that cannot be read is begun anew: the peers take its node for one that has lost its data then,
- * which is safe.
+ * Stores the {@link NodeMetadata} of a data directory in the file {@code node.diary}.
+ *
+ * <p>Two slots of 8 KiB are written alternately, so one is always intact. An unreadable file is recreated. Peers then
+ * treat the node as one that has lost its data, which is safe. Not thread-safe.
  *
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  *                          7928 32 times: life u64 of one of the last starts
  *                          8184 8 named at
  * </pre>
- *
- * One thread at a time.
  */
 public final class NodeMetadataFile {
     public static final String NAME = "node.diary";
@@ -87,7 +86,7 @@ public final class NodeMetadataFile {
             device.forceDirectory("");
             return new NodeMetadataFile(device, first, 2);
         } catch (UncheckedIOException e) {
-            throw new LogFailedException(NAME, 0, "cannot read or make the diary of this data directory", e);
+            throw new LogFailedException(NAME, 0, "cannot read or create the node metadata of this data directory", e);
         }
     }
 
@@ -196,7 +195,7 @@ public final class NodeMetadataFile {
                 file.write((number & 1) * SLOT, encode(next, number));
                 file.force();
             } catch (UncheckedIOException e) {
-                throw new LogFailedException(NAME, (number & 1) * SLOT, "cannot write the diary", e);
+                throw new LogFailedException(NAME, (number & 1) * SLOT, "cannot write the node metadata", e);
             }
             page = number;
         }
@@ -205,7 +204,7 @@ public final class NodeMetadataFile {
 
     /**
      * The last run may have ended before its force, or by it: then this page, or the name of the file, stands in the
-     * page cache only. A force alone would not do, since Linux takes the pages of a failed one for clean (F6).
+     * page cache only. A force alone would not do, since Linux takes the pages of a failed one for clean.
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {

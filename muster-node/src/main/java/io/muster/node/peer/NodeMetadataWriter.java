@@ -6,8 +6,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Writes the diary behind the back of the loop, which must not wait for a disk: it changes the diary at will and asks
- * later whether a page is durable. One write at a time, always of the newest page.
+ * Writes the node metadata in the background, because the event loop must not wait for the disk.
+ *
+ * <p>The loop changes the metadata and asks later whether a version is durable. One write runs at a time, always of the
+ * newest version.
  */
 public final class NodeMetadataWriter {
     private record Page(long number, NodeMetadata metadata) {}

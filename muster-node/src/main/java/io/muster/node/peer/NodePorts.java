@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the parts of a group may ask of the node around them; loop only. */
+/** The services of the node that the components of a group may use, on the event loop only. */
 public interface NodePorts {
     /** Node key of this node. */
     long self();

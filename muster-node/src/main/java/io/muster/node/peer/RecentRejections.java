@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Why nodes do not let each other in, as long as that is so: whoever asks why a node is not ready must not have to look
- * for it in the log. Written by the thread of the transport, read by any.
+ * Remembers recent handshake rejections, so that the readiness reason can name them.
+ *
+ * <p>The transport's thread writes the state; any thread may read it.
  */
 public final class RecentRejections {
     /** Each address is tried again within two seconds. */

@@ -11,7 +11,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /**
- * Brings what the courier has to say to the loop, which alone speaks with replicas and peers.
+ * Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers.
  *
  * @param events where replicas hear of snapshots
  * @param requests where the loop takes things to do

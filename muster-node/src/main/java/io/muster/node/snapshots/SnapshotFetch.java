@@ -13,8 +13,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One snapshot on its way from another node into the store of this one: goes on where an earlier try has ended, asks
- * for the rest and writes it. A step takes or writes one chunk at most, so that nothing else waits long.
+ * The download of one snapshot from a peer.
+ *
+ * <p>It resumes an earlier attempt. Each step handles at most one chunk, so other work does not wait long.
  */
 @ConfinedTo("courier")
 final class SnapshotFetch {

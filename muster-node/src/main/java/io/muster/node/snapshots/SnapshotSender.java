@@ -11,8 +11,9 @@ import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives other nodes pieces of the snapshots of this one. What somebody fetches is kept open, so that it stays until he
- * has all of it, although newer snapshots are taken meanwhile.
+ * Serves chunks of this node's snapshots to peers.
+ *
+ * <p>A snapshot stays open until its download ends, even if newer ones are taken.
  */
 @ConfinedTo("courier")
 final class SnapshotSender {

@@ -10,12 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a follower that gives away a snapshot, so that the leader, for whom everybody waits, need not. One follower
- * after the other is asked what it has. That must cover all that the leader has offered: the leader's log goes on
- * there, whereas behind anything older there may be a gap.
+ * Selects a follower to fetch a snapshot from, to keep that load off the leader.
  *
- * <p>Each is asked once for each snapshot that this node needs, so one that is behind itself costs one answer. One that
- * keeps this node waiting costs it the time of patience, and is left alone for a minute, in all groups.
+ * <p>It asks one follower after the other. The snapshot must be at least as new as the leader's offer, or a gap could
+ * remain before the leader's log.
+ *
+ * <p>Each follower is asked once per snapshot. A follower that does not answer in time is skipped for a minute, in all
+ * groups.
  */
 @ConfinedTo("courier")
 final class SnapshotSourceSelector {

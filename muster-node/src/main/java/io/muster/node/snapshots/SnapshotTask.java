@@ -11,7 +11,11 @@ import io.muster.wire.Call;
 import java.util.Comparator;
 import java.util.List;
 
-/** What the loop and the applier tell the courier. Pieces have a mailbox of their own, since they are large. */
+/**
+ * A task from the event loop or an applier for the snapshot thread.
+ *
+ * <p>Chunks have their own mailbox because they are large.
+ */
 public abstract sealed class SnapshotTask extends Mailbox.Item {
     private SnapshotTask() {}
 

@@ -25,14 +25,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries snapshots between the disks of two nodes, piece by piece, since the loop must not wait for a disk. It gives
- * away what others ask for, and fetches what this node was offered, one snapshot at a time: so at most a window of
- * pieces is on its way to this node, and a forwarded call never waits behind more than that.
+ * The snapshot thread: makes snapshots durable, serves them to peers and fetches them.
  *
- * <p>A follower gives what this node needs, if one can; see {@link SnapshotSourceSelector}. Else it is the leader
- * who has
- * offered it. Whoever offers last is asked if the one before falls silent, for the same snapshot first, since he may
- * have it too. What is there already is thrown away only when nobody has the rest.
+ * <p>It fetches one snapshot at a time with a bounded window of chunks, so a forwarded call never waits behind more
+ * than that window.
+ *
+ * <p>It prefers a follower as the source ({@link SnapshotSourceSelector}) and falls back to the leader. If the source
+ * stops answering, it asks the node that offered last, for the same snapshot first. It discards a partial download only
+ * when no peer has the rest.
  */
 @ConfinedTo("courier")
 public final class SnapshotWorker implements Duty {
@@ -231,7 +231,7 @@ public final class SnapshotWorker implements Duty {
         try {
             writer.close();
         } catch (UncheckedIOException e) {
-            LOG.log(Level.DEBUG, "the writer remembers this", e);
+            LOG.log(Level.DEBUG, "the writer records this failure", e);
         }
         UncheckedIOException refused = writer.refusal();
         if (refused != null) {
@@ -409,7 +409,7 @@ public final class SnapshotWorker implements Duty {
                 fetch.close();
             }
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 a snapshot was not closed in order", e);
+            LOG.log(Level.WARNING, "MUSTER-0202 a snapshot was not closed cleanly", e);
         }
     }
 }

@@ -24,12 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs user code on committed entries, one at a time, and answers those who wait for them. It is the only place where
- * slow user code can block, so a stuck bean delays its own answers and never a heartbeat. Which groups share one:
- * {@link ApplierPool}.
+ * An applier thread: runs user code on committed entries, one at a time, and completes the waiting calls.
  *
- * <p>An {@code Error} in user code ends this duty, and with it the node's part in the cluster: an entry is never
- * skipped.
+ * <p>Slow user code blocks only this thread, never a heartbeat. {@link ApplierPool} assigns groups to appliers.
+ *
+ * <p>An {@code Error} in user code halts the node; an entry is never skipped.
  */
 @ConfinedTo("apply")
 public final class Applier implements Duty {

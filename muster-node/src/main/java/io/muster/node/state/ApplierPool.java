@@ -6,8 +6,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Who applies the commands of which group. A group keeps its applier, so that its commands keep their order. As long as
- * there are no more groups than appliers each has one of its own, and what blocks in one group delays no other.
+ * Assigns each group to one applier thread, so that its commands keep their order.
+ *
+ * <p>While there are no more groups than appliers, a blocked group delays no other.
  *
  * @param all the appliers
  * @param staticGroups ids of the groups that last as long as the node, in ascending order

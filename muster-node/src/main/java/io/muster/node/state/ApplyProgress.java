@@ -8,9 +8,9 @@ import java.io.OutputStream;
 import java.util.function.LongSupplier;
 
 /**
- * When an applier has last got further. One turn of it may read a state of many gigabytes, or apply a long log: without
- * this it would pass for stuck, and whoever restarts such a node lets it begin anew, for ever. A command or a state
- * machine that hangs makes no beat. Beaten by the applier, felt by any thread.
+ * The time of an applier's last progress, used to tell a long restore or replay from a hang.
+ *
+ * <p>Written by the applier, read by any thread.
  */
 public final class ApplyProgress {
     private final LongSupplier nanoTime;

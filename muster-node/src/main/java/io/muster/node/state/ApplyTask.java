@@ -7,7 +7,7 @@ import io.muster.raft.SnapshotMark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the loop asks of the applier, in this order. */
+/** A task from the event loop for an applier. Tasks run in order. */
 public abstract sealed class ApplyTask extends Mailbox.Item {
     final int group;
     final GroupStateMachine state;

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one group, and the lock that keeps reads and applies apart: the applier holds it alone, readers share
- * it. So a plain {@code HashMap} in a bean is safe. Nobody waits for anything else while holding it.
+ * The replicated state of one group and the lock that separates reads from applies.
+ *
+ * <p>The applier holds the lock exclusively and readers share it, so a bean may use a plain {@code HashMap}.
  */
 public sealed class GroupStateMachine permits WitnessState {
     private static final int TURN_ENTRIES = 1024;

@@ -21,17 +21,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the state of a group is written out, and sees to it: so that a start need not apply the whole history,
- * and the log can begin later. A state that can be frozen is written by the courier while commands go on; any other one
- * is written here, between two commands, and only made durable there.
+ * Decides when to take a snapshot of each group, and starts it.
  *
- * <p>Due is whatever comes first: so many entries, so many bytes, so many times the size of the last snapshot, or so
- * much time with anything new in it. The log belongs to all groups, and one that is hardly written would hold what the
- * others write: so a snapshot is also due once all of them have written much since the last one. Behind it no more
- * stays for followers than came since the one before, and a group without anything new lets go of that, too.
+ * <p>The snapshot thread writes a state that can be frozen while commands continue. The applier writes any other state
+ * between two commands.
  *
- * <p>A witness writes heads without a state, and its log is all that it can help others with. So there the size of the
- * last one says nothing, and everything that has come since then stays in the log.
+ * <p>A snapshot is due after a number of entries, a number of bytes, a multiple of the last snapshot's size, or an
+ * interval. It is also due when all groups together have written much, because an idle group would otherwise pin the
+ * shared log. The log keeps at most the entries since the previous snapshot for followers, and an idle group releases
+ * those too.
+ *
+ * <p>A witness writes snapshots without state and can help peers only with its log. It therefore ignores the size rule
+ * and keeps all entries since its previous snapshot.
  */
 @ConfinedTo("apply")
 public final class SnapshotScheduler {

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a witness has in place of a state: up to where the log is committed, and who the members were there. Its
- * snapshots are heads without a body, so that its log can begin later like any other.
+ * The state of a group on a witness: only the applied index and the membership.
+ *
+ * <p>Its snapshots have no body and serve only to truncate the log.
  */
 public final class WitnessState extends GroupStateMachine {
     private static final Applied[] NOTHING = {};
@@ -73,7 +74,8 @@ public final class WitnessState extends GroupStateMachine {
 
     @Override
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
-        throw new NotReadyException(Phase.RUNNING, "this node is a witness and holds no state; read at another", null);
+        throw new NotReadyException(
+                Phase.RUNNING, "this node is a witness and holds no state; read on another node", null);
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Looks through a log that an application brings, entry by entry: nobody but its maker knows what lies below. */
+/** Verifies a custom log by reading every entry, because its storage format is unknown. */
 final class CustomLogCheck {
     private static final long READ_BYTES = 1 << 20;
 

@@ -11,9 +11,9 @@ import java.lang.System.Logger.Level;
 import java.util.Locale;
 
 /**
- * Warns while there is some room on the disk still, but less than {@code muster.disk.low-watermark}. Apart from what
- * happens when no segment fits any more: this changes nothing in what the node does, it is for those who can free some
- * space.
+ * Warns when the free disk space falls below {@code muster.disk.low-watermark}.
+ *
+ * <p>The warning is for operators and does not change what the node does.
  */
 public final class DiskSpaceMonitor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -44,7 +44,7 @@ public final class DiskSpaceMonitor {
             free = files.room(DIRECTORY);
         } catch (UncheckedIOException e) {
             // whoever needs the directory will fail with it, and say so
-            LOG.log(Level.DEBUG, "the room on the disk is not known", e);
+            LOG.log(Level.DEBUG, "the free disk space is unknown", e);
             return;
         }
         if (capacity == Long.MAX_VALUE) {

@@ -39,17 +39,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new cluster of the data of one node, which is its only voter. In this order, so that a crash leaves the old
- * cluster, the new one, or something that no node starts from and the next call finishes:
+ * Turns the data directory of one node into a new cluster with that node as its only voter.
  *
- * <ol>
- *   <li>The identity names the new cluster, and says that it is not complete. From here on no old member talks with
- *       this node.
- *   <li>Each group gets one more entry, in a later term than the old cluster can have had: the configuration with
- *       this node alone. It commits itself and all before it.
- *   <li>The diary forgets whom the node has met: whoever comes with an old id is a new one.
- *   <li>The identity says that the new cluster is complete.
- * </ol>
+ * <p>A crash leaves the old cluster, the new one, or an unfinished state that refuses to start and that the next call
+ * completes. The order of the steps ensures this.
+ *
+ * <p>First, the identity file names the new cluster and marks it incomplete, so no old member connects any more.
+ * Second, each group gets an entry with the new configuration, in a term above any of the old cluster. That entry
+ * commits itself and all earlier ones. Third, the node metadata forgets all peers. Last, the identity file marks the
+ * cluster complete.
  */
 public final class ForcedRecovery {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * The numbers of groups in records and frames. They follow from the names alone, so that nodes agree on them without
- * having talked: 1 is the default group, 2 the {@code GroupCatalog}, others get a number above {@value #RESERVED}. Groups
- * that are created at run time have numbers below 0, which the catalogue gives.
+ * Derives the numeric ids of groups, as used in records and frames, from their names.
+ *
+ * <p>Nodes therefore agree on the ids without communication. The default group is 1, the catalog is 2, and other static
+ * groups are above {@value #RESERVED}. The catalog assigns negative ids to groups created at run time.
  */
 public final class GroupIds {
     /** Name of the group that replicates the list of groups created at run time. */

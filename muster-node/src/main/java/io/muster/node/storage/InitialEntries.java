@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the groups of the application begin that are new to this node. All who begin with a group write the same entry,
- * without having talked about it.
+ * Writes the first configuration entry of static groups that are new to this node.
+ *
+ * <p>All initial members write the same entry without communication.
  *
  * @param log open and read
  * @param snapshots of the same node

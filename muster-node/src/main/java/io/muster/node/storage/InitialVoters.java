@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The founders of a cluster by id. Their ids are all that the first CONFIG entry says of them, so that all of them
- * write the same bytes without having talked to each other. From then on the log says who the members are.
+ * The ids of the voters that bootstrap a cluster.
+ *
+ * <p>The first configuration entry holds only these ids, so all of them write the same bytes without communication.
  *
  * @param ids key of each voter and its id, in the order of the ids
  */

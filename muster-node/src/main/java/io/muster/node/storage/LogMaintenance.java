@@ -13,8 +13,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /**
- * Slow disk work that nobody may wait for: makes the next segment of the log ready before it is needed, reads what the
- * start has not read, and looks how much room is left.
+ * Does the slow background work of the log.
+ *
+ * <p>It prepares the next segment, verifies the segments that the start skipped, and checks the free space.
  */
 public final class LogMaintenance implements Duty {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -49,8 +50,8 @@ public final class LogMaintenance implements Duty {
         } catch (UncheckedIOException e) {
             boolean full = e instanceof NoSpaceException;
             String why = (full
-                            ? "no room for another log segment: free some space there"
-                            : "the next log segment cannot be made")
+                            ? "no space for another log segment: free some space there"
+                            : "the next log segment cannot be created")
                     + ". When the present segment is nearly full this node lets others lead and takes no commands; it"
                     + " is tried again every second (" + e.getMessage() + ")";
             boolean known = health.noSegment() != null;
@@ -60,8 +61,8 @@ public final class LogMaintenance implements Duty {
             }
         } catch (LogDamagedException e) {
             String what = "MUSTER-0203 " + e.file() + " at offset " + e.offset() + ": " + e.what()
-                    + ". Nothing that this node says to others stands on these bytes, so it goes on. Look at the disk,"
-                    + " then restart this node while the others are well: it gets its data from them again";
+                    + ". This node does not depend on these bytes, so it continues. Check the disk,"
+                    + " then restart this node while the others are healthy: it resynchronizes from them";
             LOG.log(Level.WARNING, what);
             health.damaged(what);
         }

@@ -27,8 +27,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the log of a node together with the identity of its data directory: segments, or what the application brings.
- * Separate from the rest of the storage since only here it matters which of them it is.
+ * Opens the built-in or the custom log of a node, together with the identity of its data directory.
  *
  * @param config of the node
  * @param storage may bring a log
@@ -93,7 +92,7 @@ record LogOpener(
     private void demandSegments(LogIdentity identity, NodeMetadata metadata) {
         if (lacksLog(device, identity, metadata)) {
             throw NodeStorage.rejected("muster.data.dir: " + directory + " belongs to a node that has run with a log"
-                    + " that its application brought, and now brings none. Start it with that storage again, or with an"
+                    + " from a custom storage, but none is configured now. Start it with that storage again, or with an"
                     + " empty directory: then the node gets its state from the others");
         }
     }
@@ -109,13 +108,13 @@ record LogOpener(
         String who = storage.getClass().getName();
         if (!empty && !known) {
             throw NodeStorage.rejected(where + " has no identity, but " + who
-                    + " brings a log with entries or votes: this node may have voted and cannot start as a new one."
-                    + " Restore the directory, or remove the node from the cluster and add it anew with an empty"
+                    + " provides a log with entries or votes: this node may have voted and cannot start as a new one."
+                    + " Restore the directory, or remove the node from the cluster and add it again with an empty"
                     + " directory and an empty log");
         }
         if (empty && !device.list("log").isEmpty()) {
             throw NodeStorage.rejected(where + " holds the segments of a log, and " + who
-                    + " brings another one that is empty. Start without it, or with an empty directory: then the node"
+                    + " provides another one that is empty. Start without it, or with an empty directory: then the node"
                     + " gets its state from the others");
         }
         if (empty
@@ -123,8 +122,8 @@ record LogOpener(
                 && !metadata.joins()
                 && metadata.met().isEmpty()) {
             throw NodeStorage.rejected(where + " belongs to a node that has run, and " + who
-                    + " brings a log that is empty. It has never met another node that could give it its data again:"
-                    + " restore the log, or empty the directory to begin anew without them");
+                    + " provides a log that is empty. It has never met a peer to resynchronize from:"
+                    + " restore the log, or empty the directory to start without the data");
         }
     }
 

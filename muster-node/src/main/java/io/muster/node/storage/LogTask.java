@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the loop asks of the log thread. */
+/** A task from the event loop for the log thread. */
 public abstract sealed class LogTask extends Mailbox.Item {
     private LogTask() {}
 

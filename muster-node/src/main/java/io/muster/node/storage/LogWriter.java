@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The only one that writes: what has come in while one force ran becomes the next unit, with one write and one force,
- * and only then is it reported as durable. So batches grow with the load and nobody waits for company.
+ * The log thread: writes batches to the log and reports them as durable.
  *
- * <p>A full disk makes it wait: the unit stays here and is given to the log again every second, while nothing is
- * acknowledged. Whatever else the log throws ends this duty, and with it the node's part in the cluster: after a failed
- * force nothing can be proven until a restart has read what is really there.
+ * <p>Everything that arrives during one fsync forms the next batch, so batches grow with the load.
+ *
+ * <p>On a full disk it retries the batch every second and acknowledges nothing. Any other failure halts the node,
+ * because after a failed fsync only a restart can tell what is on the disk.
  */
 @ConfinedTo("log")
 public final class LogWriter implements Duty {
@@ -222,7 +222,7 @@ public final class LogWriter implements Duty {
         try {
             log.close();
         } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 the log was not closed in order; it is checked at the next start", e);
+            LOG.log(Level.WARNING, "MUSTER-0202 the log was not closed cleanly; it is checked at the next start", e);
         }
     }
 }

@@ -43,9 +43,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node found on its disk, or put there when it was new: identity and log. The first configuration is the first
- * entry of every log, the same bytes on every founder; from then on the members come from the log alone, whatever is
- * configured.
+ * Opens or creates the identity, metadata, log and snapshots of a node.
+ *
+ * <p>The first entry of every log is the initial configuration. From then on only the log decides who the members are.
  *
  * @param release lets go of snapshots and directory
  * @param files the data directory
@@ -90,10 +90,10 @@ public record NodeStorage(
         try {
             return environment.device(directory);
         } catch (NoSpaceException e) {
-            throw translated(new LogFailedException(directory.toString(), 0, "cannot make the data directory", e));
+            throw translated(new LogFailedException(directory.toString(), 0, "cannot create the data directory", e));
         } catch (UncheckedIOException e) {
-            DeploymentRejectedException said = rejected("muster.data.dir: cannot make the directory " + directory + " ("
-                    + e.getMessage() + "): name one that this process may write");
+            DeploymentRejectedException said = rejected("muster.data.dir: cannot create the directory " + directory
+                    + " (" + e.getMessage() + "): name one that this process may write");
             said.initCause(e);
             throw said;
         }
@@ -122,7 +122,7 @@ public record NodeStorage(
                 throw new DeploymentRejectedException(List.of("MUSTER-1512 muster.data.dir: '" + ConfigKeys.MEMORY
                         + "' forgets who this node is, but "
                         + storage.getClass().getName()
-                        + " may remember its votes: name a directory, or bring no storage"));
+                        + " may remember its votes: name a directory, or use the built-in storage"));
             }
             LogStore log = environment.log(new MemoryLog());
             LogDevice files = new MemoryDevice();
@@ -222,7 +222,7 @@ public record NodeStorage(
                         + (witness
                                 ? "a witness would throw away the state that this directory holds"
                                 : "this directory was kept by a witness, which has no state")
-                        + ". Start with an empty one, and the members take this node in again");
+                        + ". Start with an empty one, and the leader readmits this node");
             }
             first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
             // without a log these are other data than those that anybody has met
@@ -281,7 +281,7 @@ public record NodeStorage(
             throw new LogFailedException(
                     ELSEWHERE,
                     0,
-                    "the application has a storage of its own for the snapshots of this node, and has not brought it:"
+                    "the snapshots of this node are in a custom storage that is not configured now:"
                             + " name it as at the last start, or start with an empty directory",
                     null);
         }
@@ -294,7 +294,7 @@ public record NodeStorage(
             try {
                 snapshots.close();
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "MUSTER-0202 the snapshots were not closed in order; none is lost", e);
+                LOG.log(Level.WARNING, "MUSTER-0202 the snapshots were not closed cleanly; none is lost", e);
             }
             next.run();
         };
@@ -324,7 +324,7 @@ public record NodeStorage(
         LogIdentity.Successor successor = known.successor();
         if (successor != null && !successor.complete()) {
             throw rejected("muster.data.dir: a new cluster was to be made of the data of '"
-                    + known.owner().nodeId() + "', and that broke off. Make the same call again:"
+                    + known.owner().nodeId() + "', but the call was interrupted. Repeat it:"
                     + " DataDirectory.at(..).unsafeNewCluster(..)");
         }
     }
@@ -347,7 +347,7 @@ public record NodeStorage(
             throw new StorageException(
                     StorageException.Reason.CORRUPT,
                     Outcome.DEFINITE,
-                    "the log of group " + group + " begins behind entry " + base.index() + "; " + damage.getMessage()
+                    "the log of group " + group + " begins after entry " + base.index() + "; " + damage.getMessage()
                             + ". DataDirectory.at(..).repair() lets the node get its data from the others",
                     null);
         }
@@ -370,7 +370,7 @@ public record NodeStorage(
                                 StorageException.Reason.DISK_FULL,
                                 Outcome.DEFINITE,
                                 failed.getMessage()
-                                        + ". A start needs room for one segment; nothing was changed: free some space"
+                                        + ". A start needs space for one segment; nothing was changed: free some space"
                                         + " there, then start this node again",
                                 null);
                     default ->

@@ -40,11 +40,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a node that does not run, on real files.
+ * Verifies and repairs the data directory of a stopped node.
  *
- * <p>A repair never makes a log shorter. What makes it safe is its first step: the diary says that the node has gone
- * astray, durably, before anything is moved. From then on the node neither votes nor leads until the leader has taken
- * it in again, wherever the repair was broken off.
+ * <p>A repair never shortens a log. Its first step durably quarantines the node, before any file is moved. Even after
+ * an interrupted repair, the node cannot vote or lead until the leader readmits it.
  */
 public final class OfflineDataDirectory implements DataDirectory {
     private static final String LOG = "log";
@@ -107,7 +106,7 @@ public final class OfflineDataDirectory implements DataDirectory {
             if (finding.meaning() == Meaning.LOST || finding.meaning() == Meaning.BLOCKED) {
                 throw failed(
                         StorageException.Reason.CORRUPT,
-                        "no new cluster was made, since a part of these data is damaged: " + finding.file()
+                        "no new cluster was made, because part of the data is damaged: " + finding.file()
                                 + " at offset " + finding.offset() + ": " + finding.what()
                                 + ". Take the data of another node, or a backup",
                         null);
@@ -125,8 +124,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         try {
             return new ForcedRecovery(device, known, environment).goOn(storage, directory);
         } catch (UncheckedIOException | LogFailedException e) {
-            throw failed(
-                    StorageException.Reason.FAILED, "the new cluster is not complete, make the call again: " + e, e);
+            throw failed(StorageException.Reason.FAILED, "the new cluster is not complete; repeat the call: " + e, e);
         }
     }
 
@@ -187,7 +185,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                 known == null ? null : storage.log(known.owner(), directory).orElse(null);
         NodeMetadata metadata = NodeMetadataFile.peek(device).orElse(null);
         if (log == null && known != null && metadata != null && LogOpener.lacksLog(device, known, metadata)) {
-            throw NodeStorage.rejected(directory + " belongs to a node whose application brings its log: name that"
+            throw NodeStorage.rejected(directory + " belongs to a node with a custom log: pass that"
                     + " storage, DataDirectory.at(directory, storage)");
         }
         return log;
@@ -217,7 +215,7 @@ public final class OfflineDataDirectory implements DataDirectory {
             }
             if (device.exists(NodeMetadataFile.NAME)
                     && NodeMetadataFile.peek(device).isEmpty()) {
-                String what = "the diary is damaged: the others will take this node for one that has lost its data";
+                String what = "the node metadata is damaged: peers will treat this node as one that has lost its data";
                 findings.add(new Finding(Meaning.HARMLESS, NodeMetadataFile.NAME, 0, what));
             }
             if (log.cluster().isPresent()) {
@@ -230,7 +228,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         } catch (LogFailedException e) {
             findings.add(new Finding(Meaning.BLOCKED, e.file(), e.offset(), String.valueOf(e.getMessage())));
         } catch (UncheckedIOException e) {
-            findings.add(new Finding(Meaning.BLOCKED, SNAPSHOTS, 0, "the disk refuses: " + e.getMessage()));
+            findings.add(new Finding(Meaning.BLOCKED, SNAPSHOTS, 0, "I/O error: " + e.getMessage()));
         }
         findings.sort(Comparator.comparing(Finding::file).thenComparingLong(Finding::offset));
         return findings;
@@ -251,7 +249,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                 findings.add(new Finding(meaning, damage.file(), damage.offset(), damage.what()));
             }
             if (reached < base && damages.isEmpty()) {
-                String what = "the log of group " + group + " begins behind entry " + base
+                String what = "the log of group " + group + " begins after entry " + base
                         + ", and no snapshot reaches that far";
                 findings.add(new Finding(Meaning.LOST, SNAPSHOTS, 0, what));
             }
@@ -267,7 +265,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         if (storage != Storage.STANDARD && (any(findings, Meaning.LOST) || any(findings, Meaning.SPARE))) {
             throw failed(
                     StorageException.Reason.CORRUPT,
-                    "nothing was repaired, since what " + storage.getClass().getName() + " keeps cannot be put aside"
+                    "nothing was repaired, since what " + storage.getClass().getName() + " keeps cannot be moved aside"
                             + " here: " + findings + ". Empty " + directory + " and what that storage keeps, both:"
                             + " then the node gets its data from the others, if there are any",
                     null);
@@ -292,7 +290,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                     NodeMetadataFile.peek(device).map(NodeMetadata::quarantined).orElse(false);
             return new Repair(findings, quarantined, aside);
         } catch (IOException | UncheckedIOException | LogFailedException e) {
-            throw failed(StorageException.Reason.FAILED, "the repair broke off, make it again: " + e, e);
+            throw failed(StorageException.Reason.FAILED, "the repair was interrupted; repeat it: " + e, e);
         }
     }
 
@@ -317,7 +315,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         if (metadata.met().isEmpty() && !metadata.quarantined() && !others) {
             throw failed(
                     StorageException.Reason.CORRUPT,
-                    "nothing was repaired: this node has never met another one that could give it its data again."
+                    "nothing was repaired: this node has never met a peer to resynchronize from."
                             + " Restore a backup of the whole directory",
                     null);
         }

@@ -10,9 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Groups of which the storage of a node holds something, and which its application has no more. Their data stay, since
- * the version before may come back for them. But the log is one for all groups: what comes after their last entries
- * stays as well, until the disk is full. So an operator says when they are gone for good.
+ * Handles groups that have data on this node but no longer exist in the application.
+ *
+ * <p>Their data is kept for a rollback to the previous release. It also keeps the shared log from being truncated,
+ * until an operator retires the groups.
  */
 public final class OrphanedGroups {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -45,7 +46,7 @@ public final class OrphanedGroups {
         for (String name : retired) {
             if (running.contains(name)) {
                 throw NodeStorage.rejected("muster.groups.retired: this application has the group '" + name
-                        + "'. Take the name away here, or the beans of the group");
+                        + "'. Remove the name from this key, or remove the group's beans");
             }
         }
         // only now: whoever goes back to the release before a rejected one finds all its data
@@ -62,7 +63,7 @@ public final class OrphanedGroups {
                     "MUSTER-0206 the log holds " + ids.size()
                             + " groups that no bean of this application is in. Nothing"
                             + " that was written after their last entries is ever deleted, until the disk is full:"
-                            + " bring their beans back, or name the groups in muster.groups.retired of all members");
+                            + " restore their beans, or name the groups in muster.groups.retired of all members");
         }
     }
 
@@ -77,9 +78,12 @@ public final class OrphanedGroups {
             storage.log().force();
             storage.snapshots().forget(id);
             ids.remove(id);
-            LOG.log(Level.INFO, "group ''{0}'' is retired, its data are deleted", name);
+            LOG.log(Level.INFO, "group ''{0}'' is retired; its data is deleted", name);
         } catch (LogFullException e) {
-            LOG.log(Level.WARNING, "MUSTER-0201 no room to forget group '" + name + "', the next start tries again", e);
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0201 no space to delete group '" + name + "', the next start tries again",
+                    e);
         }
     }
 }

@@ -7,17 +7,16 @@ import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.peer.NodePorts;
-import io.muster.node.peer.PeerAttributes;
+import io.muster.node.peer.PeerRegistry;
 import io.muster.spi.CommandHandler;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps commands out of the log that some member cannot apply: it runs another version, and would stop at them. Asked
- * by the leader, which has met everybody whom it sends entries to; whoever calls may not have.
+ * Keeps a command out of the log while a member runs a release that cannot apply it.
  *
- * <p>Only until such a command was applied for the first time. Whoever lacks it after that has gone back to an older
- * version, and cannot take part whatever the leader does: there is no reason to refuse what all others rely on.
+ * <p>The leader checks this, because only the leader has met every member. The check ends once the command has been
+ * applied: a member that lacks it after that was downgraded and cannot take part anyway.
  */
 @ConfinedTo("loop")
 public final class CommandCompatibility {
@@ -35,7 +34,7 @@ public final class CommandCompatibility {
     /** Why this leader takes a command not yet, null if all can apply it. */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Supplier<byte[]> envelope) {
-        PeerAttributes all = node.peerAdmission().peerRegistry();
+        PeerRegistry all = node.peerAdmission().peerRegistry();
         if (!all.isMixed()) {
             return null;
         }

@@ -16,7 +16,7 @@ import io.muster.wire.Call;
 import io.muster.wire.FrameLimits;
 import java.nio.charset.StandardCharsets;
 
-/** What a leader tells other nodes of the writes that they have sent to it. */
+/** Answers the writes that other nodes have forwarded to this leader. */
 public final class ForwardedWriteReplies {
     private static final String CONFLICT = IdempotencyConflictException.CODE + " key used before";
     private static final String NO_SESSION = SessionExpiredException.CODE + " session unknown";

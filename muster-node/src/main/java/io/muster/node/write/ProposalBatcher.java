@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node has proposed as leader, from the request to the applied entry. Everything that came in one turn of
- * the loop becomes one input of the replica, so one append and one frame for each follower.
+ * Batches this leader's proposals and tracks them until they are applied.
+ *
+ * <p>All proposals of one loop iteration become one append and one frame per follower.
  */
 @ConfinedTo("loop")
 public final class ProposalBatcher {

@@ -15,9 +15,9 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /**
- * Sees to it that the replicas know the session of a command before the command comes: opens it with its first
- * command, and replaces it when it is gone. Holds on to the ids of failed calls for a while, so that a caller who
- * repeats one still finds its answer.
+ * Opens this node's session with its first command, and replaces the session when it has expired.
+ *
+ * <p>It keeps the ids of failed calls for a while, so that a retry still finds its result.
  */
 @ConfinedTo("loop")
 public final class SessionOpener {

@@ -32,12 +32,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of this node, on their way to whoever leads. Each attempt carries the same command id, so trying again is
- * always safe; what an attempt may have left behind decides what the caller is told at the deadline: UNKNOWN if one
- * may be in a log, else DEFINITE with the last refusal.
+ * Routes this node's writes to the leader and retries them until their deadline.
  *
- * <p>There is no timer and no thread per call: refused calls wait here for a leader, for a connection to it, or for a
- * short pause, and are looked through once a tick.
+ * <p>Every attempt has the same command id, so a retry is safe. At the deadline the outcome is UNKNOWN if an attempt
+ * may be in a log, and otherwise DEFINITE with the last refusal.
+ *
+ * <p>Refused calls wait in a list that is checked once per tick; there is no timer or thread per call.
  */
 @ConfinedTo("loop")
 public final class WriteRouter {
@@ -313,7 +313,7 @@ public final class WriteRouter {
             case Call.Reply.REFUSED -> refusedByLeader(call, text(reply), now);
             default -> {
                 if (text(reply).startsWith(SessionExpiredException.CODE)) {
-                    stale(call, "cannot be had, the leader says: " + text(reply), now);
+                    stale(call, "is unavailable; the leader says: " + text(reply), now);
                 } else {
                     lost(call, now);
                 }

@@ -119,7 +119,7 @@ class DnsBootstrapTest extends WithCluster {
         assertTrue(allWaitForTheFourth(), "they are enough, and found nothing yet");
         cluster.start(3);
         Await.until("all say that they are too many", () -> cluster.running().stream()
-                .allMatch(member -> member.reason().contains("these are too many")));
+                .allMatch(member -> member.reason().contains("too many to bootstrap")));
         cluster.stop(3);
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         cluster.leader().write("one");
@@ -141,7 +141,7 @@ class DnsBootstrapTest extends WithCluster {
     private boolean allWaitForTheFourth() {
         return cluster.running().stream()
                 .allMatch(member -> member.reason().contains("3 nodes have answered")
-                        && member.reason().contains("waiting for an answer of [127.0.0.4:"));
+                        && member.reason().contains("waiting for an answer from [127.0.0.4:"));
     }
 
     /** Left over in a list, or in a name server. */

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever starts first, and whomever he knows: there is one cluster, and everybody in it knows the others. */
+@Tag("deep")
 class FormationTest extends WithCluster {
     private static final int ORDERS = 20;
 

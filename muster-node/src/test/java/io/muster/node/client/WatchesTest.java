@@ -247,9 +247,9 @@ class WatchesTest {
         scene.reason = null;
         CompletableFuture<Long> leads = watches.isLeader();
         CompletableFuture<String> offline = watches.offline();
-        scene.reason = "MUSTER-0103 this node stops";
+        scene.reason = "MUSTER-0103 this node is stopping";
         watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
-        assertEquals("MUSTER-0103 this node stops", offline.join(), "that is what it had waited for");
+        assertEquals("MUSTER-0103 this node is stopping", offline.join(), "that is what it had waited for");
         for (CompletableFuture<Long> each : List.of(leads, watches.isLeader())) {
             CompletionException ended = assertThrows(CompletionException.class, each::join);
             assertInstanceOf(NotReadyException.class, ended.getCause());

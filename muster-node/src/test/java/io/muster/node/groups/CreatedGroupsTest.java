@@ -37,9 +37,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups that come and go while the cluster runs. */
+@Tag("deep")
 class CreatedGroupsTest extends WithCluster {
     private static final String TENANT = "tenant-7";
     /** Id of the first group that is created. */

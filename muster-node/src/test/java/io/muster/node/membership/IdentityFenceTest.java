@@ -19,7 +19,7 @@ class IdentityFenceTest extends AdmissionFixture {
         assertNull(answer(5, 1, 100));
         status = status(naming(5), 3, 3);
         assertNull(answer(n2(6, 1, 101, Wish.NOTHING, 9), false));
-        assertTrue(door.isBehind(N2));
+        assertTrue(door.peerRegistry().isAheadOfLog(N2));
 
         IdentityFence ended = fence(1);
         IdentityFence led = new IdentityFence(2, N1, door, () -> naming(6));

@@ -30,20 +30,20 @@ class OnlyVoterTest extends AdmissionFixture {
         try (LogLines log = new LogLines()) {
             door.asked(member);
             door.asked(member);
-            assertFalse(door.quarantined(), "it may have a wrong address, and belong to another cluster");
+            assertFalse(door.identity().isQuarantined(), "it may have a wrong address, and belong to another cluster");
             assertEquals(1, log.with("there are two clusters now").size(), "but somebody has to look");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
         door.asked(n2(5, 3, 100, Wish.VOTER, 0));
-        assertFalse(door.quarantined(), "it is about to join");
+        assertFalse(door.identity().isQuarantined(), "it is about to join");
         door.asked(member);
-        assertTrue(door.quarantined());
-        assertTrue(String.valueOf(door.rejectionReason()).contains("empty muster.data.dir"));
+        assertTrue(door.identity().isQuarantined());
+        assertTrue(String.valueOf(door.identity().rejectionReason()).contains("empty muster.data.dir"));
         assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         door.unknown(n2(5, 3, 100, Wish.NOTHING, 4, 7));
-        assertTrue(door.quarantined(), "it knows these very data, and they have forgotten it");
+        assertTrue(door.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
     }
 
     private void standsAloneWithoutAName(NodeMetadata own, boolean disowned) {

@@ -26,7 +26,7 @@ class PreferenceTest extends WithCluster {
         long term = only.leadingTerm();
         assertImpossible("'n1' never leads", () -> administration.transfer(Cluster.GROUP, "n1", Cluster.TIMEOUT));
         assertImpossible("no other voter that may lead", () -> administration.stepDown(Cluster.GROUP, Cluster.TIMEOUT));
-        assertImpossible("nobody could lead any more", () -> administration.demote("n3", Cluster.TIMEOUT));
+        assertImpossible("no node could lead any more", () -> administration.demote("n3", Cluster.TIMEOUT));
         assertEquals(term, only.leadingTerm(), "nobody has had to wait");
     }
 

@@ -59,7 +59,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         assertEquals(5, door.passport(N2, null).yourData());
         assertEquals(0, door.passport(0, null).yourData());
         door.dismissed(DisconnectReason.WRONG_CLUSTER, "two clusters", N2);
-        assertFalse(door.quarantined());
+        assertFalse(door.identity().isQuarantined());
     }
 
     private void groups(Membership first, Membership second) {
@@ -86,10 +86,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void itsWordCountsOnlyWhenItIsRememberedForGood() {
         assertNull(answer(5, 1, 100));
-        assertFalse(door.mayCount(N2));
-        assertTrue(door.mayCount(NodeKey.of("n3")));
+        assertFalse(door.peerRegistry().mayCount(N2));
+        assertTrue(door.peerRegistry().mayCount(NodeKey.of("n3")));
         writeMetadata();
-        assertTrue(door.mayCount(N2));
+        assertTrue(door.peerRegistry().mayCount(N2));
         open(NodeMetadataFile.open(new FileDevice(directory), NodeMetadata.fresh(2, false)));
         assertEquals(DisconnectReason.OTHER_DATA, answer(6, 1, 101), "also after a restart of this node");
     }
@@ -248,7 +248,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     @Test
     void aVoterThatLacksWhatItHadAcknowledgedMustComeWithOtherData() {
         assertNull(answer(5, 1, 100));
-        door.distrust(N2);
+        door.peerRegistry().distrust(N2);
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 1, 100));
         assertEquals(DisconnectReason.OLD_DATA, answer(5, 2, 101));
     }
@@ -258,11 +258,11 @@ class PeerAdmissionTest extends AdmissionFixture {
     void aNodeThatIsRefusedForItsDataIsSilentUntilTheyAreNamed() {
         long before = metadata.now().data();
         door.dismissed(DisconnectReason.UNKNOWN_MEMBER, "who are you", N2);
-        assertFalse(door.quarantined());
+        assertFalse(door.identity().isQuarantined());
         door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.quarantined());
-        assertTrue(door.takeTurned());
-        assertFalse(door.takeTurned());
+        assertTrue(door.identity().isQuarantined());
+        assertTrue(door.identity().takeAnnouncement());
+        assertFalse(door.identity().takeAnnouncement());
         long after = metadata.now().data();
         assertNotEquals(before, after, "nobody could tell these data from those that are lost");
         door.dismissed(DisconnectReason.OLD_DATA, "said by another one", N2);
@@ -273,8 +273,8 @@ class PeerAdmissionTest extends AdmissionFixture {
                 N1, Standing.VOTER, MemberInfo.of("n1").withData(after).encode())));
         status = status(named, 3, 3);
         door.tick(0);
-        assertFalse(door.quarantined());
-        assertNull(door.rejectionReason());
+        assertFalse(door.identity().isQuarantined());
+        assertNull(door.identity().rejectionReason());
         status = status(named, 3, 0);
         assertEquals(
                 3, door.passport(0, null).namedAt(), "a log that was just opened may not know that this is committed");
@@ -330,10 +330,10 @@ class PeerAdmissionTest extends AdmissionFixture {
     void whoeverIsNoMemberAnyMoreSilencesNobody() {
         status = status(Membership.ofVoters(N1), 1, 1);
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.quarantined());
-        assertNull(door.rejectionReason());
+        assertFalse(door.identity().isQuarantined());
+        assertNull(door.identity().rejectionReason());
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", 0);
-        assertTrue(door.quarantined(), "who is not known by name is one of the configured addresses");
+        assertTrue(door.identity().isQuarantined(), "who is not known by name is one of the configured addresses");
     }
 
     /** Guards against: a new voter accepts a removed node's rejection and never votes again. */
@@ -344,17 +344,17 @@ class PeerAdmissionTest extends AdmissionFixture {
                 named.with(List.of(new Change(N2, Standing.GONE, null))).settled();
         groups(without, naming("n1", 77));
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertFalse(door.quarantined());
+        assertFalse(door.identity().isQuarantined());
         groups(without, THREE);
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.quarantined(), "a founder votes with that member, though it is not named there");
+        assertTrue(door.identity().isQuarantined(), "a founder votes with that member, though it is not named there");
     }
 
     @Test
     void aFounderThatNoGroupNamesBelievesAMemberOfAnyOfThem() {
         groups(naming("n1", 77), Membership.ofVoters(N1));
         door.dismissed(DisconnectReason.OTHER_DATA, "I know you by other data", N2);
-        assertTrue(door.quarantined());
+        assertTrue(door.identity().isQuarantined());
     }
 
     @Test
@@ -374,7 +374,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         status = status(Membership.ofVoters(N1), 1, 1);
         long before = metadata.now().data();
         door.dismissed(DisconnectReason.OLD_DATA, "gone back in time", N2);
-        assertTrue(door.quarantined());
+        assertTrue(door.identity().isQuarantined());
         assertNotEquals(before, metadata.now().data());
     }
 

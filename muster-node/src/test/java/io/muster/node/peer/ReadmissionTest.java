@@ -15,8 +15,10 @@ import io.muster.node.fixture.WithCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("deep")
 class ReadmissionTest extends WithCluster {
     private static boolean votes(Cluster.Member seenBy, String id) {
         return seenBy.status().members().stream()

@@ -83,7 +83,7 @@ class SnapshotChoiceTest extends WithCluster {
         for (int tries = 0; tries < 2; tries++) {
             String refusal = String.valueOf(
                     assertThrows(StorageException.class, () -> cluster.start(0)).getMessage());
-            assertTrue(refusal.contains("has not brought it"), refusal);
+            assertTrue(refusal.contains("is not configured now"), refusal);
         }
         assertThrows(
                 StorageException.class, () -> DataDirectory.at(cluster.data(0)).repair());
@@ -106,7 +106,7 @@ class SnapshotChoiceTest extends WithCluster {
         Path data = cluster.data(0);
         Finding unnamed = DataDirectory.at(data).verify().getFirst();
         assertEquals(Meaning.BLOCKED, unnamed.meaning());
-        assertTrue(unnamed.what().contains("has not brought it"), unnamed::what);
+        assertTrue(unnamed.what().contains("is not configured now"), unnamed::what);
 
         try (Stream<Path> all = Files.list(data.resolve(APART + "/snap"))) {
             for (Path file : all.toList()) {

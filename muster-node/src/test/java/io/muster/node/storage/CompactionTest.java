@@ -10,8 +10,10 @@ import io.muster.node.fixture.WithCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("deep")
 class CompactionTest extends WithCluster {
     private void write(int from, int to) {
         Cluster.Member leader = cluster.leader();

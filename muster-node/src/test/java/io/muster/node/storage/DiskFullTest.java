@@ -17,6 +17,7 @@ import io.muster.log.NoSpaceException;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk on which no more segment fits (fault F7): nothing is lost, everybody is told, others lead. */
 @Timeout(120)
+@Tag("deep")
 class DiskFullTest extends WithCluster {
     private static final String PADDING = "x".repeat(8 << 10);
     private static final long GIB = 1L << 30;

@@ -193,6 +193,6 @@ class FaultyLogTest extends WithCluster {
         Await.until("ready again", () -> node.status().ready());
         logOf(node).broken = true;
         Await.until("no full disk, and not called one", () -> node.reason()
-                .startsWith("MUSTER-0202 the next log segment cannot be made"));
+                .startsWith("MUSTER-0202 the next log segment cannot be created"));
     }
 }

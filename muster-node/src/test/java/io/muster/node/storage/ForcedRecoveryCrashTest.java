@@ -133,7 +133,7 @@ class ForcedRecoveryCrashTest {
         try {
             storage = start(device);
         } catch (DeploymentRejectedException halfMade) {
-            assertTrue(String.valueOf(halfMade.getMessage()).contains("Make the same call again"), halfMade::toString);
+            assertTrue(String.valueOf(halfMade.getMessage()).contains("interrupted. Repeat it"), halfMade::toString);
             return false;
         }
         ClusterId cluster = Objects.requireNonNull(storage).cluster();

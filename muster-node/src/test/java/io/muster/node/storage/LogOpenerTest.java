@@ -117,14 +117,14 @@ class LogOpenerTest {
     void aNodeThatHadALogOfTheApplicationDoesNotStartWithoutIt() {
         open(new Brought(new MemoryLog())).close();
         String message = refused(Storage.STANDARD);
-        assertTrue(message.contains("MUSTER-1508") && message.contains("its application brought"), message);
+        assertTrue(message.contains("MUSTER-1508") && message.contains("from a custom storage"), message);
     }
 
     @Test
     void aLoneNodeThatHasLostTheLogOfItsApplicationDoesNotBeginAnew() {
         open(new Brought(new MemoryLog())).close();
         String message = refused(new Brought(new MemoryLog()));
-        assertTrue(message.contains("MUSTER-1508") && message.contains("brings a log that is empty"), message);
+        assertTrue(message.contains("MUSTER-1508") && message.contains("provides a log that is empty"), message);
     }
 
     /** Nobody could tell it what came after the snapshot, though it has met others in its time. */

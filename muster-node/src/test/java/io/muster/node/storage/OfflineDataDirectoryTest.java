@@ -34,9 +34,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operator does with the data directory of a node that does not start. */
+@Tag("deep")
 class OfflineDataDirectoryTest extends WithCluster {
     private static final int FIRST_BATCHES = 4096;
 
@@ -295,7 +297,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         Map<String, Long> before = sums(data);
         StorageException refusal = assertThrows(
                 StorageException.class, () -> DataDirectory.at(data).repair());
-        assertTrue(String.valueOf(refusal.getMessage()).contains("never met another one"), refusal::getMessage);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("never met a peer"), refusal::getMessage);
         assertEquals(before, sums(data));
 
         Files.delete(snapshot);

@@ -10,7 +10,7 @@ import io.muster.Outcome;
 import io.muster.apply.Envelope;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
-import io.muster.node.peer.PeerAttributes;
+import io.muster.node.peer.PeerRegistry;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,7 @@ class CommandCompatibilityTest {
 
     @Test
     void whoIsNoMemberAnyMoreOrDoesNotSayWhatItKnowsIsNotAsked() {
-        PeerAttributes all = node.peerAdmission().peerRegistry();
+        PeerRegistry all = node.peerAdmission().peerRegistry();
         node.meets(3, false, 1);
         assertEquals("n3", all.whoLacks(2, key -> "n" + key));
         assertNull(all.whoLacks(2, key -> null));

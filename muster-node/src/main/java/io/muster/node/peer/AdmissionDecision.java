@@ -1,0 +1,68 @@
+package io.muster.node.peer;
+
+import io.muster.wire.HandshakeInfo;
+import io.muster.wire.Hello;
+
+/** The outcome of a handshake, as a pure function of the handshake, this node's metadata and its logs. */
+enum AdmissionDecision {
+    /** The same process as last time. */
+    KNOWN,
+    /** A new peer, a restart with the same directory, or a directory that the log names. */
+    RECORD,
+    /** Other members have readmitted the peer, and this node's log is behind. */
+    EXPECT,
+    /** The directory is an old copy, or a second process uses a copy of it. */
+    ROLLED_BACK,
+    /** The peer belongs to another cluster with the same name and node ids. */
+    OTHER_CLUSTER,
+    /** The peer has lost the directory that this node recorded. */
+    OTHER_DIRECTORY;
+
+    /**
+     * Decides about a peer.
+     *
+     * @param durable whether this node stores its data
+     */
+    static AdmissionDecision of(Hello theirs, NodeMetadata own, boolean durable, LoggedMembership logs) {
+        HandshakeInfo shown = theirs.passport();
+        long key = theirs.key();
+        NodeMetadata.Met known = own.met().get(key);
+        NodeMetadata.Met now = directoryOf(theirs);
+        boolean quarantined = shown.wish().again();
+        if (now.equals(known) && !quarantined) {
+            return KNOWN;
+        }
+        boolean same = known != null && known.data() == now.data();
+        if (known != null && same && known.contradiction(now, shown.lives(), "") != null) {
+            return ROLLED_BACK;
+        }
+        boolean strange = known == null ? logs.nameOthers(key, now.data()) : !same;
+        if (strange && !quarantined && durable && isForeign(theirs, own, logs)) {
+            return OTHER_CLUSTER;
+        }
+        // Nodes without storage lose everything at each restart. With no leader left to readmit them, they start over.
+        boolean volatileRestart = now.starts() == 0 && !durable && logs.leaderless();
+        if (!(strange || quarantined) || logs.name(key, now.data()) || volatileRestart) {
+            return RECORD;
+        }
+        boolean ahead = shown.namedAt() > logs.configured(key) || logs.nameAnywhere(key, now.data());
+        return ahead && !quarantined ? EXPECT : OTHER_DIRECTORY;
+    }
+
+    static NodeMetadata.Met directoryOf(Hello theirs) {
+        return new NodeMetadata.Met(theirs.passport().data(), theirs.passport().starts(), theirs.incarnation());
+    }
+
+    /**
+     * A node that has lost its directory remembers no older one of a peer. Of two readmitted nodes, the log of the
+     * later one names the other. So two nodes know each other by other directories only if they were never in one
+     * cluster, or if one is a copy from before all others lost theirs.
+     */
+    private static boolean isForeign(Hello theirs, NodeMetadata own, LoggedMembership logs) {
+        long yours = theirs.passport().yourData();
+        return yours != 0
+                && yours != own.data()
+                && !own.quarantined()
+                && !logs.nameAnywhere(theirs.key(), theirs.passport().data());
+    }
+}

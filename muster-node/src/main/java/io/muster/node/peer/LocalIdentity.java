@@ -1,0 +1,168 @@
+package io.muster.node.peer;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.transport.DisconnectReason;
+import io.muster.wire.NodeKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that decides whether this node may take part in elections with its data directory.
+ *
+ * <pre>
+ * TRUSTED     -- a member reports a different or rolled-back directory --&gt; QUARANTINED
+ * QUARANTINED -- a committed configuration names this directory        --&gt; TRUSTED
+ * TRUSTED     -- a peer reports that the cluster was given up          --&gt; ABANDONED
+ * ABANDONED   -- no such report for ten seconds                        --&gt; TRUSTED
+ * </pre>
+ *
+ * <p>Quarantine is durable. Only a leader ends it, so a node must not enter it on the word of a peer whose log is older
+ * than its own: the next leader may need its vote.
+ */
+@ConfinedTo("loop")
+public final class LocalIdentity {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    /** The standing of this node. Only a trusted node votes or campaigns. */
+    public enum State {
+        /** No member has contradicted the data directory. */
+        TRUSTED,
+        /** The data directory is not the one that members recorded. */
+        QUARANTINED,
+        /** A forced recovery has replaced the cluster. Stopping the new cluster reverses this. */
+        ABANDONED
+    }
+
+    private final String id;
+    private final long self;
+    private final NodeMetadataWriter metadata;
+    private final NodeEnvironment environment;
+    private volatile @Nullable String rejection;
+    private long rejectedAt;
+    private volatile boolean abandoned;
+    // A directory gets a new id at most once per process.
+    private boolean renewed;
+    private boolean unannounced;
+    private long version;
+
+    LocalIdentity(String id, NodeMetadataWriter metadata, NodeEnvironment environment) {
+        this.id = id;
+        this.self = NodeKey.of(id);
+        this.metadata = metadata;
+        this.environment = environment;
+    }
+
+    /** Returns the current state; on any thread. */
+    public State state() {
+        if (metadata.now().quarantined()) {
+            return State.QUARANTINED;
+        }
+        return abandoned ? State.ABANDONED : State.TRUSTED;
+    }
+
+    public boolean mayVote() {
+        return state() == State.TRUSTED;
+    }
+
+    public boolean isQuarantined() {
+        return state() == State.QUARANTINED;
+    }
+
+    void onClusterGivenUp(String text) {
+        rejected(DisconnectReason.GIVEN_UP.label() + " " + text);
+        abandoned = true;
+    }
+
+    /** A peer has recorded another directory for this node. The key is 0 if the peer is unknown. */
+    void onOtherDirectory(String text, long peer, LoggedMembership logs) {
+        NodeMetadata own = metadata.now();
+        // A removed member judges by a log that has ended.
+        if (peer != 0 && logs.hasLeft(peer, self, own)) {
+            return;
+        }
+        // The peer has not yet seen the entry that admitted this directory. After a restart this node may not know that
+        // the entry is committed, and a promotion that needs its vote may be under way.
+        if (!own.quarantined() && !logs.name(self, own.data()) && logs.admittedAsLearner(self, own.data())) {
+            return;
+        }
+        quarantine(text);
+    }
+
+    /** A peer has seen a later state of this directory. That is true whatever the peer's log says. */
+    void onRollback(String text) {
+        if (renewed) {
+            quarantine(text);
+            return;
+        }
+        // Under the old id no member could tell this directory from the lost one.
+        renewed = true;
+        NodeMetadata before = metadata.now();
+        metadata.change(before.renewed(environment.random().nextLong() | 1));
+        entered(text, before);
+    }
+
+    private void quarantine(String text) {
+        NodeMetadata before = metadata.now();
+        if (!before.quarantined() && metadata.keeps()) {
+            metadata.change(before.inQuarantine());
+        }
+        entered(text, before);
+    }
+
+    private void entered(String text, NodeMetadata before) {
+        rejected("MUSTER-0604 " + text);
+        version++;
+        if (!before.quarantined()) {
+            unannounced |= state() == State.QUARANTINED;
+            LOG.log(Level.WARNING, () -> "MUSTER-0604 " + text);
+        }
+    }
+
+    private void rejected(String reason) {
+        rejection = reason;
+        rejectedAt = environment.nanoTime();
+    }
+
+    /** Ends the quarantine once the log names this directory, and expires old rejections. */
+    void tick(long now, LoggedMembership logs) {
+        NodeMetadata own = metadata.now();
+        if (own.quarantined() && logs.name(self, own.data())) {
+            metadata.change(own.readmitted(logs.configured(self)));
+            version++;
+            unannounced = true;
+            rejection = null;
+            LOG.log(Level.INFO, () -> "node " + id + " was readmitted");
+        }
+        if (rejection != null && now - rejectedAt > JoinRequests.LASTS_NANOS) {
+            abandoned = false;
+            rejection = own.quarantined() ? rejection : null;
+        }
+    }
+
+    /**
+     * Whether the peers must be told of a change of state; returns true once per change. Peers rely on a readmission,
+     * so it is announced only when it is durable.
+     */
+    public boolean takeAnnouncement() {
+        boolean due = unannounced && (state() == State.QUARANTINED || metadata.isDurable());
+        unannounced &= !due;
+        return due;
+    }
+
+    /** Returns why peers reject this node, starting with a code, or null if none does; on any thread. */
+    public @Nullable String rejectionReason() {
+        String last = rejection;
+        return last != null || state() != State.QUARANTINED
+                ? last
+                : "MUSTER-0604 this node has lost data that other members recorded; it cannot vote or lead until the"
+                        + " leader readmits it";
+    }
+
+    /** Returns a number that grows with every change of state. */
+    long version() {
+        return version;
+    }
+}

@@ -1,0 +1,257 @@
+package io.muster.node.peer;
+
+import io.muster.MusterConfig;
+import io.muster.wire.HandshakeInfo;
+import io.muster.wire.NodeKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what this node knows about each peer, as one immutable record per peer.
+ *
+ * <p>The event loop writes the records, and any thread may read them. Queries about this node's own key answer from
+ * its configuration.
+ */
+public final class PeerRegistry {
+    /**
+     * The knowledge about one peer.
+     *
+     * @param handshake its latest handshake, null if there was none
+     * @param lacking the commands of this release that it cannot apply, null if it runs the same release
+     * @param page the version of the node metadata that recorded it last
+     * @param readmitted the directory under which other members readmitted it, while this node's log is behind
+     */
+    private record Peer(
+            @Nullable HandshakeInfo handshake,
+            @Nullable Set<Integer> lacking,
+            long page,
+            NodeMetadata.@Nullable Met readmitted) {
+        static final Peer UNKNOWN = new Peer(null, null, 0, null);
+    }
+
+    private final MusterConfig config;
+    private final long self;
+    private final Set<Integer> commands;
+    private final NodeMetadataWriter metadata;
+    private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+    private final JoinRequests joinRequests = new JoinRequests();
+    // Summaries of the records, because every write and every tick asks.
+    private volatile boolean mixed;
+    private boolean anyAhead;
+    private long version;
+
+    /**
+     * Creates a registry that has seen no handshake.
+     *
+     * @param commands the commands that this release can apply
+     */
+    PeerRegistry(MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata) {
+        this.config = config;
+        this.commands = commands;
+        this.metadata = metadata;
+        this.self = NodeKey.of(config.node().id());
+    }
+
+    private Peer peer(long key) {
+        return peers.getOrDefault(key, Peer.UNKNOWN);
+    }
+
+    private void put(long key, Peer peer) {
+        peers.put(key, peer);
+        mixed = peers.values().stream().anyMatch(each -> each.lacking != null);
+        anyAhead = peers.values().stream().anyMatch(each -> each.readmitted != null);
+        version++;
+    }
+
+    /** Records the handshake of a peer. */
+    public void note(long key, HandshakeInfo shown) {
+        Set<Integer> unknown = null;
+        // A witness applies no commands.
+        if (!shown.witness() && !commands.isEmpty() && !shown.commands().equals(commands)) {
+            // A peer that lists no commands may know all of them.
+            unknown = shown.commands().isEmpty() ? new TreeSet<>() : new TreeSet<>(commands);
+            unknown.removeAll(shown.commands());
+        }
+        Peer old = peer(key);
+        put(key, new Peer(shown, unknown, old.page, old.readmitted));
+    }
+
+    /** Records durably the data directory that a peer has now. */
+    void record(long key, NodeMetadata.Met directory, LoggedMembership logs) {
+        NodeMetadata own = metadata.now();
+        if (own.met().size() >= NodeMetadata.MET_MAX) {
+            // No cluster has this many members, so some of these have left.
+            for (long old : own.met().keySet()) {
+                if (logs.member(old) == null) {
+                    own = own.forgetting(old);
+                    peers.remove(old);
+                }
+            }
+        }
+        Peer old = peer(key);
+        put(key, new Peer(old.handshake, old.lacking, metadata.change(own.meeting(key, directory)), null));
+    }
+
+    /** Remembers a directory that other members have readmitted, until this node's log names it. */
+    void expect(long key, NodeMetadata.Met directory) {
+        Peer old = peer(key);
+        put(key, new Peer(old.handshake, old.lacking, old.page, directory));
+    }
+
+    /** Marks a voter that lacks entries which it acknowledged, so that its next handshake is rejected. */
+    void distrust(long key) {
+        NodeMetadata.Met known = metadata.now().met().get(key);
+        if (known != null) {
+            metadata.change(metadata.now().meeting(key, new NodeMetadata.Met(known.data(), Long.MAX_VALUE, 0)));
+        }
+    }
+
+    /** Records the expected directories that the log has caught up with, and expires join requests. */
+    void tick(long now, LoggedMembership logs) {
+        if (anyAhead) {
+            new TreeSet<>(peers.keySet()).forEach(key -> {
+                NodeMetadata.Met expected = peer(key).readmitted;
+                if (expected != null && logs.name(key, expected.data())) {
+                    record(key, expected, logs);
+                }
+            });
+        }
+        joinRequests.tick(now, logs);
+    }
+
+    /** Returns the directory id of a node; 0 if it is unknown or this node stores nothing. */
+    public long data(long key) {
+        if (!metadata.keeps()) {
+            return 0;
+        }
+        if (key == self) {
+            return metadata.now().data();
+        }
+        NodeMetadata.Met expected = peer(key).readmitted;
+        NodeMetadata.Met met = expected == null ? metadata.now().met().get(key) : expected;
+        return met == null ? 0 : met.data();
+    }
+
+    /** Whether other members have readmitted a peer while this node's log does not say so yet. */
+    public boolean isAheadOfLog(long key) {
+        return peer(key).readmitted != null;
+    }
+
+    /** Whether the record of a peer is durable, so that its messages may count. */
+    public boolean mayCount(long key) {
+        return metadata.isDurable() || peer(key).page <= metadata.durable();
+    }
+
+    /** Returns a number that grows with every change of a record. */
+    long version() {
+        return version;
+    }
+
+    JoinRequests joinRequests() {
+        return joinRequests;
+    }
+
+    /** Adds what handshakes have reported to a member's entry; the first configuration holds only node ids. */
+    MemberInfo completed(long key, MemberInfo logged) {
+        NodeMetadata own = metadata.now();
+        NodeMetadata.Met peer = key == self
+                ? new NodeMetadata.Met(own.data(), own.starts(), 0)
+                : own.met().get(key);
+        if (peer == null) {
+            return logged;
+        }
+        // The peer may have come with another directory since, under which it was just readmitted.
+        HandshakeInfo last = of(key);
+        boolean present = last == null || last.data() == peer.data();
+        boolean names = logged.data() == 0 || (peer.starts() == 0 && !metadata.keeps() && present);
+        return new MemberInfo(
+                logged.id(),
+                logged.address().isEmpty() ? address(key) : logged.address(),
+                names ? peer.data() : logged.data(),
+                logged.rises(),
+                witness(key, logged));
+    }
+
+    /** Returns the commands that this release can apply. */
+    Set<Integer> commands() {
+        return commands;
+    }
+
+    /**
+     * Returns the id of a member that cannot apply a command, or null if all can.
+     *
+     * @param nameOf returns the id of a member, and null for a node that has left
+     */
+    public @Nullable String whoLacks(int command, LongFunction<@Nullable String> nameOf) {
+        if (command == 0 || !mixed) {
+            return null;
+        }
+        if (!commands.contains(command)) {
+            return config.node().id();
+        }
+        for (Map.Entry<Long, Peer> each : peers.entrySet()) {
+            Set<Integer> lacking = each.getValue().lacking;
+            String name = lacking != null && lacking.contains(command) ? nameOf.apply(each.getKey()) : null;
+            if (name != null) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    /** Whether any peer runs a release with other commands. */
+    public boolean isMixed() {
+        return mixed;
+    }
+
+    /** Whether a peer runs a release with other commands. */
+    public boolean differs(long key) {
+        return peer(key).lacking != null;
+    }
+
+    /** Returns the latest handshake of a peer, or null if there was none. */
+    public @Nullable HandshakeInfo of(long key) {
+        return peer(key).handshake;
+    }
+
+    /** Returns the advertised address of a node; empty without a handshake. */
+    public String address(long key) {
+        HandshakeInfo last = of(key);
+        return key == self ? config.node().advertise() : last == null ? "" : last.address();
+    }
+
+    /** Returns the labels of a node; none without a handshake. */
+    public Set<String> labels(long key) {
+        HandshakeInfo last = of(key);
+        return Set.copyOf(key == self ? config.node().labels() : last == null ? List.of() : last.labels());
+    }
+
+    /** Whether a peer still considers itself quarantined, so that it would grant no vote. */
+    public boolean isQuarantined(long key) {
+        HandshakeInfo last = of(key);
+        return last != null && last.wish().again();
+    }
+
+    /** Whether a node may lead; true without a handshake. */
+    public boolean mayLead(long key) {
+        HandshakeInfo last = of(key);
+        return key == self ? config.leadership().patience() > 0 : last == null || last.leads() > 0;
+    }
+
+    /** Whether a node is a witness; the log decides without a handshake. */
+    public boolean witness(long key, MemberInfo logged) {
+        HandshakeInfo last = of(key);
+        return key == self ? config.membership().witness() : last == null ? logged.witness() : last.witness();
+    }
+
+    /** Returns a peer's {@link MusterConfig.Leadership#eagerness()}; 0 without a handshake. */
+    public int eagerness(long key) {
+        HandshakeInfo last = of(key);
+        return last == null ? 0 : last.leads();
+    }
+}

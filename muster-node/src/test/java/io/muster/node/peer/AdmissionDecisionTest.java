@@ -1,0 +1,34 @@
+package io.muster.node.peer;
+
+import static io.muster.node.fixture.Hellos.n2;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.node.fixture.AdmissionFixture;
+import io.muster.raft.Status;
+import io.muster.wire.HandshakeInfo.Wish;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AdmissionDecisionTest {
+    /** This node has met n2 with directory 5 at its start 3, in process 30. */
+    @ParameterizedTest
+    @CsvSource({
+        // directory, starts, process, wish, directory in the committed log, decision
+        "5, 3, 30, NOTHING, 5, KNOWN",
+        "5, 4, 31, NOTHING, 5, RECORD",
+        "5, 3, 31, NOTHING, 5, ROLLED_BACK",
+        "5, 2, 31, NOTHING, 5, ROLLED_BACK",
+        "6, 1, 31, NOTHING, 5, OTHER_DIRECTORY",
+        "6, 1, 31, AGAIN, 5, OTHER_DIRECTORY",
+        "6, 1, 31, NOTHING, 6, RECORD",
+        "6, 1, 31, AGAIN, 6, RECORD",
+    })
+    void decidesByHandshakeMetadataAndLog(
+            long data, long starts, long process, Wish wish, long logged, AdmissionDecision expected) {
+        NodeMetadata own = NodeMetadata.fresh(1, false).meeting(AdmissionFixture.N2, new NodeMetadata.Met(5, 3, 30));
+        List<Status> groups = List.of(AdmissionFixture.status(AdmissionFixture.naming(logged), 9, 9));
+        LoggedMembership logs = new LoggedMembership(() -> groups, () -> groups);
+        assertEquals(expected, AdmissionDecision.of(n2(data, starts, process, wish), own, true, logs));
+    }
+}

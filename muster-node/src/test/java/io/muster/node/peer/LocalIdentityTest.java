@@ -1,0 +1,42 @@
+package io.muster.node.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.node.fixture.AdmissionFixture;
+import io.muster.transport.DisconnectReason;
+import org.junit.jupiter.api.Test;
+
+class LocalIdentityTest extends AdmissionFixture {
+    /** Quarantine would withhold the vote that an interrupted promotion needs, and no leader could lift it. */
+    @Test
+    void aPeerWithAnOlderLogDoesNotQuarantineALearnerThatRestartedWithoutItsCommitIndex() {
+        status = status(naming("n1", 1), 110, 0);
+        door.dismissed(DisconnectReason.OTHER_DATA, "stale", N2);
+        assertEquals(LocalIdentity.State.TRUSTED, door.identity().state());
+    }
+
+    @Test
+    void aLogThatNamesAnotherDirectoryDoesNotPreventQuarantine() {
+        status = status(naming("n1", 7), 110, 0);
+        door.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+    }
+
+    @Test
+    void aRollbackQuarantinesWhateverTheLogSays() {
+        status = status(naming("n1", 1), 110, 0);
+        door.dismissed(DisconnectReason.OLD_DATA, "rolled back", N2);
+        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+    }
+
+    @Test
+    void onlyACommittedConfigurationEndsTheQuarantine() {
+        door.dismissed(DisconnectReason.OTHER_DATA, "lost", N2);
+        status = status(naming("n1", 1), 110, 0);
+        door.tick(0);
+        assertEquals(LocalIdentity.State.QUARANTINED, door.identity().state());
+        status = status(naming("n1", 1), 110, 110);
+        door.tick(0);
+        assertEquals(LocalIdentity.State.TRUSTED, door.identity().state());
+    }
+}
