@@ -53,7 +53,7 @@ class AdminRequestTest {
         assertEquals("no voter with a state would be left", refused.getMessage());
         IllegalArgumentException early = assertThrows(
                 IllegalArgumentException.class, () -> others.against(THREE, (key, logged) -> logged, key -> true));
-        assertTrue(String.valueOf(early.getMessage()).contains("[n1] have not spoken"), early.getMessage());
+        assertTrue(String.valueOf(early.getMessage()).contains("[n1] have not connected"), early.getMessage());
     }
 
     @Test
@@ -62,7 +62,7 @@ class AdminRequestTest {
         IllegalArgumentException refused = assertThrows(
                 IllegalArgumentException.class,
                 () -> others.against(THREE, AdminRequestTest::spoken, key -> key != NodeKey.of("n1")));
-        assertTrue(String.valueOf(refused.getMessage()).contains("[n1] never do"), refused.getMessage());
+        assertTrue(String.valueOf(refused.getMessage()).contains("[n1] never lead"), refused.getMessage());
     }
 
     @Test
