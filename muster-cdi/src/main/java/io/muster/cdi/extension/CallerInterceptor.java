@@ -8,7 +8,7 @@ import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
 import org.jspecify.annotations.Nullable;
 
-/** Stands before all other interceptors of a facade, on the thread of the caller. */
+/** The first interceptor of a facade. It captures the caller's options and session on the calling thread. */
 @Routed
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_BEFORE)

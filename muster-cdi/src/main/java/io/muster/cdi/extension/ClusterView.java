@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The injectable views of the node. */
+/** The implementations of {@link Cluster} and {@link Leadership}. */
 final class ClusterView {
     private ClusterView() {}
 
@@ -21,7 +21,7 @@ final class ClusterView {
         return groups.contains(MusterNode.DEFAULT_GROUP) ? MusterNode.DEFAULT_GROUP : groups.get(0);
     }
 
-    /** {@link Cluster} by the node of this application. */
+    /** A {@link Cluster} backed by the application's node. */
     record NodeCluster(Supplier<MusterNode> node) implements Cluster {
         @Override
         public String self() {
@@ -71,7 +71,7 @@ final class ClusterView {
         }
     }
 
-    /** {@link Leadership} of one group by the node of this application; null stands for the main group. */
+    /** The {@link Leadership} of one group, backed by the application's node. A null group means the main group. */
     record NodeLeadership(
             Supplier<MusterNode> node, @Nullable String group) implements Leadership {
         private String named(MusterNode running) {

@@ -12,9 +12,9 @@ import jakarta.enterprise.inject.spi.configurator.AnnotatedTypeConfigurator;
 import java.lang.annotation.Annotation;
 
 /**
- * Makes what callers get: the plain instance behind the interceptors of its class, and behind those the router.
+ * Creates the object that callers inject: the plain instance wrapped in the interceptors of its class and the router.
  *
- * <p>Interceptors run here, once, at the caller. Apply works on the plain instance and passes none of them.
+ * <p>Interceptors run once, on the calling node. Commands are applied to the plain instance and bypass them.
  */
 final class Facade {
     private final BeanManager container;

@@ -20,12 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Problems 1008, 1016 and 1017: decorators, and interceptors that would stand behind the router, would never run, which
- * nobody would notice of one that checks permissions. Such interceptors are those with a priority above ours, and those
- * that are enabled in {@code beans.xml} only.
+ * Reports decorators and interceptors that would silently never run (problems 1008, 1016 and 1017). An interceptor is
+ * affected if its priority is above the router's or if only {@code beans.xml} enables it.
  *
- * <p>Used once, by the thread that deploys, as soon as the container can resolve interceptors. What the {@code
- * beans.xml} of another archive enables, a container does not tell us; so that is a warning.
+ * <p>The deploying thread runs this check once, when the container can resolve interceptors. The container does not
+ * reveal what the {@code beans.xml} of another archive enables, so that case is a warning.
  */
 final class InterceptorCheck {
     private final BeanManager container;
@@ -67,13 +66,13 @@ final class InterceptorCheck {
                 where,
                 "calls " + String.join(", ", methods) + " through the interceptor " + interceptor
                         + ", which has a priority above the router's or is enabled in beans.xml only,"
-                        + " so it would never run. Give it @Priority, below 4900"));
++ " so it would never run. Give it a @Priority below 4900"));
         maybe.forEach((interceptor, methods) -> problems.warning(
                 1017,
                 where,
                 "has a binding of the interceptor " + interceptor + " for " + String.join(", ", methods)
-                        + ", but that has no @Priority: if a beans.xml enables it, it still does not run here."
-                        + " Give it @Priority, below 4900"));
++ ", but the interceptor has no @Priority, so it does not run here even if a beans.xml enables it."
++ " Give it a @Priority below 4900"));
     }
 
     /** A container decorates only what it makes itself. */
@@ -85,7 +84,7 @@ final class InterceptorCheck {
                     1008,
                     bean.javaClass().getSimpleName(),
                     "is decorated by " + decorator.getBeanClass().getSimpleName()
-                            + ", but decorators do not reach the bean that we make. Use an interceptor");
++ ", but decorators do not apply to replicated beans. Use an interceptor");
         }
     }
 

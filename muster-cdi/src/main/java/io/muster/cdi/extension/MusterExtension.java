@@ -47,11 +47,11 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the replicated beans of an application, checks them, puts facades in their place and runs the node. One
- * instance per deployed application.
+ * The CDI extension that finds and validates replicated beans, replaces them with facades and runs the node. There is
+ * one instance per deployed application.
  *
- * <p>It collects and wires; what is checked stands in {@link DeploymentReader}, what runs in {@link MusterLifecycle}.
- * Containers inject it as a client proxy: methods only.
+ * <p>{@link DeploymentReader} does the validation and {@link MusterLifecycle} runs the node. Containers inject this
+ * class as a client proxy, so other classes must use its methods and not its fields.
  */
 public class MusterExtension implements Extension {
     /** Before what users and runtimes do at the same event, such as opening HTTP. */

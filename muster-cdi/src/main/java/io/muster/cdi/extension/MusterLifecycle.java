@@ -21,10 +21,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops the node of one deployed application. Started and stopped by the container's thread; asked by all.
+ * Starts and stops the node of one deployed application. The container's thread starts and stops it; any thread may
+ * query it.
  *
- * <p>Starting does not wait for a leader: on some runtimes HTTP opens later in the same event, and with it the probes
- * that tell what the node waits for.
+ * <p>Startup does not wait for a leader. Some runtimes open HTTP later in the same event, and the probes must be
+ * reachable to report what the node is waiting for.
  */
 final class MusterLifecycle {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
@@ -36,10 +37,10 @@ final class MusterLifecycle {
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     /**
-     * What exists between start and stop.
+     * The objects that exist while the node runs.
      *
      * @param node the node
-     * @param router where calls go
+     * @param router routes the calls of replicated beans
      */
     record Running(MusterNode node, CallRouter router) {}
 
@@ -82,14 +83,25 @@ final class MusterLifecycle {
         ClassLoader outer = thread.getContextClassLoader();
         thread.setContextClassLoader(application);
         try {
-            container.getEvent().select(ClusterEvent.class).fireAsync(event);
-            container.getEvent().select(ClusterEvent.class).fire(event);
-        } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
+container.getEvent().select(ClusterEvent.class).fireAsync(event).exceptionally(failure -> {
+    logAsyncFailures(event, failure);
+    return event;
+});
+container.getEvent().select(ClusterEvent.class).fire(event);
+} catch (RuntimeException | Error e) {
+LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
         } finally {
             thread.setContextClassLoader(outer);
         }
+}
+
+/** CDI reports the exceptions of all asynchronous observers as suppressed exceptions of one failure. */
+private static void logAsyncFailures(ClusterEvent event, Throwable failure) {
+    Throwable[] suppressed = failure.getSuppressed();
+    for (Throwable each : suppressed.length == 0 ? new Throwable[] {failure} : suppressed) {
+        LOG.log(Level.WARNING, "an asynchronous observer of " + event + " failed", each);
     }
+}
 
     /** Stops the node, then ends the plain instances. Does nothing the second time, or if nothing was started. */
     synchronized void stop() {
@@ -137,9 +149,8 @@ final class MusterLifecycle {
 
     private NotReadyException notReady() {
         String text = phase == ClusterStatus.Phase.STARTING
-                ? "the application calls before the node has been started; call after"
-                        + " @Initialized(ApplicationScoped.class)"
-                : "the application stops";
+? "the node has not started yet; make the call after @Initialized(ApplicationScoped.class)"
+: "the application is stopping";
         return new NotReadyException(phase, text, null);
     }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Our beans that need an API which a runtime may not have. Each stands in a class of its own, named here as text, so
- * that nothing of it is loaded where its API is missing.
+ * Registers the beans that depend on an optional API. Their classes are named by strings so that they are not loaded
+ * when the API is missing.
  */
 final class OptionalBeans {
     private static final String HEALTH = "org.eclipse.microprofile.health.HealthCheck";

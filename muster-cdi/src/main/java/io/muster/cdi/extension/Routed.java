@@ -7,8 +7,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Binds the methods of a facade to the router. Added by the extension, never written by users; public, since
- * containers read it by reflection. */
+/**
+ * The interceptor binding that connects the methods of a facade to the router. Only the extension adds it. It is public
+ * because containers read it by reflection.
+ */
 @InterceptorBinding
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

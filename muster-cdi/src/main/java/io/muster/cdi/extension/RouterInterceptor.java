@@ -11,8 +11,8 @@ import jakarta.interceptor.InvocationContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the calls of a facade, behind all other interceptors: security, validation and retries have run by then, once,
- * at the caller.
+ * The last interceptor of a facade, which passes the call to the router. Security, validation and retry interceptors
+ * have already run on the calling node.
  */
 @Routed
 @Interceptor

@@ -9,7 +9,7 @@ import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The bean of type {@link Storage} that an application may have, under the rules by which any other bean is chosen. */
+/** Resolves the application's optional {@link Storage} bean by the standard CDI rules. */
 final class StorageLookup {
     private StorageLookup() {}
 

@@ -5,7 +5,7 @@ import jakarta.enterprise.inject.Vetoed;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import java.lang.reflect.Modifier;
 
-/** Classes that are not replicated themselves, but can spoil one that is: its subclasses. */
+/** Selects the subclasses of replicated classes that are not replicated themselves. */
 final class SubclassFilter {
     private SubclassFilter() {}
 

@@ -9,7 +9,7 @@ import jakarta.enterprise.inject.spi.BeanAttributes;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.configurator.BeanConfigurator;
 
-/** The bean that stands for a replicated class: its facade for callers. */
+/** Registers the facade of a replicated class as a synthetic bean. */
 final class SyntheticBeans {
     private SyntheticBeans() {}
 

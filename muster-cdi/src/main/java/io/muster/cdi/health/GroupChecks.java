@@ -8,7 +8,7 @@ import java.util.Collection;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.Readiness;
 
-/** The readiness checks of groups besides the main one: {@code muster-<group>} for each. */
+/** Registers a readiness check named {@code muster-<group>} for each group other than the main group. */
 public final class GroupChecks {
     private GroupChecks() {}
 

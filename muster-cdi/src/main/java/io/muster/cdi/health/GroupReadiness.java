@@ -9,11 +9,11 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node should get requests for one group: what {@link ReadinessCheck} tells of the main group, and {@link
- * GroupChecks} of each other one.
+ * The readiness check of one group. Used by {@link ReadinessCheck} for the main group and by {@link GroupChecks} for
+ * the others.
  *
- * @param name name of the check
- * @param group the group as this node sees it
+ * @param name the name of the check
+ * @param group supplies the local status of the group
  */
 record GroupReadiness(String name, Supplier<ClusterStatus> group) implements HealthCheck {
     @Override

@@ -13,8 +13,8 @@ import org.eclipse.microprofile.health.Liveness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a restart would help: the loop, the log or the applier is stuck or has failed. Never down because of a lost
- * quorum, lag or a full disk, which a restart of all nodes at once would only make worse.
+ * The liveness check: down if the loop, the log writer or the applier is stuck or has failed. A lost quorum, lag or a
+ * full disk never makes it fail, because restarting all nodes would make those worse.
  */
 @Liveness
 @ApplicationScoped
@@ -73,6 +73,6 @@ public class LivenessCheck implements HealthCheck {
     }
 
     private static String stuck(String thread, long age) {
-        return "MUSTER-9003 the " + thread + " has got nowhere for " + age + " ms";
+return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
     }
 }

@@ -8,9 +8,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Whether this node should get requests: by {@code muster.health.readiness} it has to be a member, to hear a leader
- * with a quorum, and to be caught up. Never down because a single peer cannot be reached. Speaks of the default group,
- * or of the first one; each other group has a check of its own, see {@link GroupChecks}.
+ * The readiness check of the default group, or of the first group. Depending on {@code muster.health.readiness}, the
+ * node must be a member, be in contact with a leader that has a quorum, and be caught up. A single unreachable peer
+ * never makes it fail. {@link GroupChecks} covers the other groups.
  */
 @Readiness
 @ApplicationScoped

@@ -10,7 +10,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Startup;
 
-/** Whether this node has recovered its log and replayed it. Never down because of a lost quorum. */
+/** The startup check: up once this node has recovered and replayed its log. A lost quorum never makes it fail. */
 @Startup
 @ApplicationScoped
 public class RecoveryCheck implements HealthCheck {

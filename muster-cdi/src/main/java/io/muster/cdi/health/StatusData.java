@@ -4,7 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
-/** What a probe shows of a node's status, the same in all of them. */
+/** Adds the node status that all health checks report. */
 final class StatusData {
     private StatusData() {}
 

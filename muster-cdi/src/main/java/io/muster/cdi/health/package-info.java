@@ -1,5 +1,7 @@
 /**
- * Readiness and liveness for MicroProfile Health. Registered only if that API is present.
+ * Startup, readiness and liveness checks, registered only if MicroProfile Health is present.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.cdi.health;

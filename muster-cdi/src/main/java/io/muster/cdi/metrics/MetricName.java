@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.eclipse.microprofile.metrics.Tag;
 
 /**
- * A name as the node writes it, {@code muster_read_total{consistency="local"}}, taken apart.
+ * A parsed metric name, such as {@code muster_read_total{consistency="local"}}.
  *
- * @param name what stands before the labels
- * @param tags the labels in their order
+ * @param name the name without labels
+ * @param tags the labels, in order
  */
 record MetricName(String name, List<Tag> tags) {
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_]\\w*)=\"([^\"]*)\"");

@@ -19,11 +19,11 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node counts, as gauges of MicroProfile Metrics under the names that the node gives: pulled when metrics are
- * read, so that they cost nothing between. A gauge reads -1 while there is no node.
+ * Publishes the node's metrics as MicroProfile Metrics gauges. Values are computed only when metrics are read. A gauge
+ * reads -1 while the node is not running.
  *
- * <p>Which names there are changes only when a node that had to find its cluster has found it, and when groups are
- * created or deleted. All of that is told by events, so nobody has to look now and then.
+ * <p>The set of names changes only when the node discovers its cluster and when a group is created or deleted. Events
+ * announce these changes, so no polling is needed.
  */
 @ApplicationScoped
 public class NodeGauges {

@@ -1,5 +1,7 @@
 /**
- * Gauges of the node for MicroProfile Metrics. Registered only if that API is present.
+ * The node's gauges, registered only if MicroProfile Metrics is present.
+ *
+ * <p>This package is internal: it may change in any release.
  */
 @NullMarked
 package io.muster.cdi.metrics;

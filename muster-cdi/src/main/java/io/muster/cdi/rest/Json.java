@@ -2,7 +2,7 @@ package io.muster.cdi.rest;
 
 import org.jspecify.annotations.Nullable;
 
-/** The little JSON that we write: one object after the other, escaped here, so that no JSON library is needed. */
+/** A minimal writer of JSON objects, which avoids a dependency on a JSON library. */
 final class Json {
     private final StringBuilder out = new StringBuilder("{");
 

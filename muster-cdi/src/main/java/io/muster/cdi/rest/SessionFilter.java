@@ -15,17 +15,16 @@ import jakarta.ws.rs.ext.Provider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the session of a client in and out, in the header {@code Muster-Session} or in a cookie of that name, as
- * {@code muster.session.http} says: a client that hands back what it got sees its own writes and never goes back, on
- * whatever member its next request is answered.
+ * Carries a client's session in the {@code Muster-Session} header or cookie, as selected by
+ * {@code muster.session.http}. A client that sends back the last value it received reads its own writes and never sees
+ * older state, whichever member answers.
  *
- * <p>Found by runtimes that collect providers from beans or class files; an application that lists its classes lists
- * this one too.
+ * <p>Runtimes that scan for providers find this class. An application that lists its classes must list this one too.
  */
 @Provider
 @ApplicationScoped
 public class SessionFilter implements ContainerRequestFilter, ContainerResponseFilter {
-    /** Name of the header and of the cookie. */
+    /** The name of the header and of the cookie. */
     public static final String NAME = "Muster-Session";
 
     private static final String PROPERTY = "io.muster.session";
@@ -33,9 +32,9 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
     private final RequestSession sessions;
     private final MusterConfig.SessionText carrier;
 
-    /** For the proxies of the container only. */
-    @SuppressWarnings("NullAway") // no method of theirs uses it
-    protected SessionFilter() {
+/** For container proxies only. Jakarta REST requires a provider to have a public constructor. */
+@SuppressWarnings("NullAway") // a proxy never reads the fields
+public SessionFilter() {
         this.sessions = null;
         this.carrier = null;
     }

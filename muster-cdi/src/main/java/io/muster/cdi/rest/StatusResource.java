@@ -17,19 +17,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /muster/status}: what this node knows about the cluster. Read-only.
+ * The read-only resource {@code GET /muster/status}, which returns this node's view of the cluster.
  *
- * <p>Found by runtimes that collect resources from beans or class files; an application that lists its classes lists
- * this one too.
+ * <p>Runtimes that scan for resources find this class. An application that lists its classes must list this one too.
  */
 @Path("/muster/status")
 @ApplicationScoped
 public class StatusResource {
     private final Cluster cluster;
 
-    /** For the proxies of the container only. */
-    @SuppressWarnings("NullAway") // no method of theirs uses it
-    protected StatusResource() {
+/** For container proxies only. Jakarta REST requires a resource to have a public constructor. */
+@SuppressWarnings("NullAway") // a proxy never reads the field
+public StatusResource() {
         this.cluster = null;
     }
 
@@ -39,10 +38,10 @@ public class StatusResource {
     }
 
     /**
-     * The status of a group.
+     * Returns the status of a group.
      *
-     * @param group its name; the default group if it is not given
-     * @return a JSON object; the Javadoc of {@link ClusterStatus} and {@link Member} says what the fields mean
+     * @param group the group name, or null for the default group
+     * @return a JSON object with the fields described in {@link ClusterStatus} and {@link Member}
      * @throws NotFoundException if this node has no such group
      */
     @GET

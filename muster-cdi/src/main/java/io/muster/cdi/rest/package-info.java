@@ -1,6 +1,8 @@
 /**
- * Errors of the cluster as REST answers, its status, and the sessions of clients. Registered only if Jakarta REST is
- * present.
+ * Error responses, the status resource and client sessions, registered only if Jakarta REST is present.
+ *
+ * <p>This package is internal: it may change in any release. The exceptions are {@code MusterExceptionMapper},
+ * {@code SessionFilter} and {@code StatusResource}, which are public API.
  */
 @NullMarked
 package io.muster.cdi.rest;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A method of a replicated bean that callers can reach, resolved at deployment: no reflection at a call. */
+/** A routed method of a replicated bean. It is resolved at deployment, so calls need no reflection. */
 public sealed interface BeanMethod {
 
     /** Bean and method for messages, such as {@code Stock.receive(String,int)}. */

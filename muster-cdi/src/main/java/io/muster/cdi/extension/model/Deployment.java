@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a sound application consists of: its configuration and its replicated beans. Immutable.
+ * The immutable model of a validated application.
  *
  * @param config the configuration
- * @param beans the beans in order of group and name
+ * @param beans the replicated beans, ordered by group and name
  */
 public record Deployment(MusterConfig config, List<ReplicatedBean<?>> beans) {
     public Deployment {

@@ -3,12 +3,12 @@ package io.muster.cdi.extension.model;
 import java.util.Comparator;
 
 /**
- * One deployment mistake.
+ * An error or warning found at deployment.
  *
- * @param number its number in the catalogue, without the prefix
- * @param warning whether the deployment goes on
- * @param where class, method, field or property
- * @param what what is wrong and what to do, in sentences
+ * @param number the problem code without its prefix
+ * @param warning whether the deployment continues
+ * @param where the class, method, field or property
+ * @param what the fault and its remedy
  */
 record Problem(int number, boolean warning, String where, String what) implements Comparable<Problem> {
     private static final Comparator<Problem> ORDER = Comparator.comparingInt(Problem::number)

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Collects deployment mistakes, so that all of them are reported together, in one order. Used by the thread that
- * deploys.
+ * Collects deployment problems so that they are reported together, in a stable order. Used only by the deploying
+ * thread.
  */
 public final class Problems {
     private static final int PREFIX = "MUSTER-".length();

@@ -10,9 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of one replicated class: what the checks found, and all that calls need. Immutable.
+ * The immutable model of one validated replicated class.
  *
- * @param <T> the class
+ * @param <T> the bean class
  */
 public final class ReplicatedBean<T> {
     private final AnnotatedType<T> type;
@@ -22,7 +22,7 @@ public final class ReplicatedBean<T> {
     private final ObjectState state;
     private final @Nullable SnapshotMethods own;
 
-    /** What tells methods of one class apart. */
+    /** The name and parameter types that identify a method within a class. */
     public record Signature(String name, List<Class<?>> parameters) {
         public static Signature of(Method method) {
             return new Signature(method.getName(), Arrays.asList(method.getParameterTypes()));

@@ -5,7 +5,7 @@ import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 
 /**
- * The methods by which a bean carries what its transient fields hold.
+ * The methods that save and restore a bean's transient fields.
  *
  * @param save takes a {@link SnapshotOut}
  * @param load takes a {@link SnapshotIn}

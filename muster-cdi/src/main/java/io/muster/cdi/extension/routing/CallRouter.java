@@ -30,8 +30,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a call of a replicated bean: a write becomes a command of its group, a read runs on the plain
- * instance under the shared lock, and a call that comes out of an apply or a read of the same group is a plain call.
+ * Routes the calls of replicated beans. A write becomes a command of the bean's group. A read runs on the plain
+ * instance under the shared lock. A call from inside a write or read of the same group runs directly.
  */
 public final class CallRouter {
     private final Object identity;
@@ -75,9 +75,8 @@ public final class CallRouter {
         if (!turn.group().equals(bean.group())) {
             throw new IllegalStateException("MUSTER-1114 " + method.where() + " of group " + bean.group()
                     + " was called inside group " + turn.group()
-                    + ": that is neither atomic nor the same on every replica. Call it outside, or put both"
-                    + " beans into one"
-                    + " group");
++ ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
++ " beans in one group");
         }
         if (!turn.applies() && method instanceof WriteMethod) {
             throw new IllegalStateException("MUSTER-1105 " + method.where()
@@ -169,7 +168,7 @@ public final class CallRouter {
 
     // --- reads ---
 
-    /** What a read gave; in a value, since a checked exception does not pass through a supplier. */
+    /** The outcome of a read, as a value because a supplier cannot throw a checked exception. */
     private record Answer(@Nullable Object value, @Nullable Throwable thrown) {
         @Nullable
         Object open() throws Exception {

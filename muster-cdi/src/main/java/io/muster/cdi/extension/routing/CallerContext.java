@@ -6,12 +6,11 @@ import jakarta.interceptor.InvocationContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call brings along from the thread of its caller. It rests in the context data of the interceptors, since one
- * of them may go on on another thread, as asynchronous fault tolerance does, where there is neither the block nor the
- * request.
+ * The options and session captured on the calling thread. They are stored in the interceptor context data because an
+ * interceptor, such as asynchronous fault tolerance, may continue on another thread.
  *
- * @param block the block around the call; null if there is none
- * @param session what the caller has seen
+ * @param block the enclosing options block, or null
+ * @param session the caller's session
  */
 public record CallerContext(CallOptions.@Nullable Block block, ClientSession session) {
     private static final String NAME = "io.muster.cdi.caller";

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose calls these are: each request has a session of its own, and all callers outside of requests share one. What is
- * injected as {@link ClientSession} is this, and looks for the right one at each call.
+ * The injectable {@link ClientSession}, which delegates each call to the session of the current request. All callers
+ * outside requests share one session.
  */
 public final class CallerSessions implements ClientSession, RequestSession {
     /** Lives in the request context without being a bean. */
@@ -66,8 +66,8 @@ public final class CallerSessions implements ClientSession, RequestSession {
         if (!brought.tokens().isEmpty()) {
             check(brought);
             if (own == null) {
-                throw new IllegalStateException("no request is active, and the session that is shared outside of"
-                        + " requests takes no position from elsewhere. Put @ActivateRequestContext on the method");
+throw new IllegalStateException("no request is active, and the session shared outside"
++ " requests cannot accept a token. Put @ActivateRequestContext on the method");
             }
             brought.tokens().forEach(own::saw);
         }

@@ -10,9 +10,8 @@ import java.lang.invoke.MethodType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the request context of the calling thread. The standard way to learn that there is none is an exception, which
- * costs more than a whole read; Weld, which most runtimes carry, can simply be asked. Its method is looked up by name,
- * so that other containers do as well.
+ * Finds the request context of the calling thread. Standard CDI signals a missing context with an exception, which
+ * costs more than a read. Weld offers a direct query, which is looked up by name so that other containers still work.
  */
 final class RequestContexts {
     private static final String WELD_ASKS = "isContextActive";

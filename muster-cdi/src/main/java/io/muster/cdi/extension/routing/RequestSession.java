@@ -2,16 +2,16 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.read.ClientSession;
 
-/** The session of the present request, for whoever carries it in and out. */
+/** Gives a transport filter access to the session of the current request. */
 public interface RequestSession {
 
     /**
-     * Goes on where the client was.
+     * Resumes a client's session.
      *
-     * @param text what the client brought, see {@link ClientSession#text()}; empty for a client that begins
+     * @param text the {@link ClientSession#text()} that the client sent; empty for a new client
      * @return the session of this request, which stays valid after the request
-     * @throws io.muster.read.SessionTokenException if it is no session of this cluster
-     * @throws IllegalStateException if the client brought something and no request is active
+     * @throws io.muster.read.SessionTokenException if the text is not a session of this cluster
+     * @throws IllegalStateException if the text is not empty and no request is active
      */
     ClientSession resume(String text);
 }

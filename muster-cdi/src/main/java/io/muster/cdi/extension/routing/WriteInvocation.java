@@ -15,10 +15,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One logical write of a caller. It rests in the context data of the interceptors around it, so that one that retries
- * enters the router again with the same command id, until there is a result.
+ * One logical write, across all its attempts. It is stored in the interceptor context data, so a retrying interceptor
+ * reuses the command id until there is a result.
  *
- * <p>Used by the thread of the caller, and for an asynchronous write by the one that completes it.
+ * <p>Used by the calling thread and, for an asynchronous write, by the thread that completes it.
  */
 public final class WriteInvocation {
     private static final String NAME = "io.muster.cdi.attempt";
@@ -150,7 +150,7 @@ public final class WriteInvocation {
         open = false;
         if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
             return new CommandTimeoutException(
-                    "an earlier try of this call may be in the log; the last one: " + failure.getMessage(), id);
+"an earlier attempt of this call may be in the log; the last attempt failed with: " + failure.getMessage(), id);
         }
         return failure;
     }

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration keys of one bean's methods, {@code muster.bean.<bean>.<method>.timeout}, {@code .consistency} and
- * {@code .max-staleness}. They win over annotations. What cannot be read is problem 1502, what no method asked for is
+ * Reads the configuration keys {@code muster.bean.<bean>.<method>.timeout}, {@code .consistency} and
+ * {@code .max-staleness}, which override annotations. An invalid value is problem 1502 and an unused key is problem
  * 1501.
  */
 final class BeanKeys {
@@ -52,7 +52,7 @@ final class BeanKeys {
             for (String key : names) {
                 boolean known = beans.stream().anyMatch(bean -> key.startsWith(ConfigKeys.BEAN_PREFIX + bean + "."));
                 if (!known) {
-                    problems.error(1501, key, "names no replicated bean. There are: " + new TreeSet<>(beans));
+problems.error(1501, key, "names no replicated bean. Known beans: " + new TreeSet<>(beans));
                 }
             }
         }
@@ -78,7 +78,7 @@ final class BeanKeys {
     static Duration positive(String text) {
         Duration duration = MusterConfig.duration(text);
         if (duration.isZero() || duration.isNegative()) {
-            throw new IllegalArgumentException("'" + text + "' is no time to wait: give a positive duration");
+throw new IllegalArgumentException("'" + text + "' is not positive. Use a positive duration");
         }
         return duration;
     }
@@ -90,7 +90,7 @@ final class BeanKeys {
                 return Consistency.valueOf(text.strip().toUpperCase(Locale.ROOT));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "'" + text + "' is no level. Write one of " + List.of(Consistency.values()), e);
+"'" + text + "' is not a consistency level. Use one of " + List.of(Consistency.values()), e);
             }
         });
     }
@@ -115,7 +115,7 @@ final class BeanKeys {
         for (String key : source.names()) {
             if (key.startsWith(prefix) && !asked.contains(key)) {
                 List<String> known = new ArrayList<>(new TreeSet<>(asked));
-                problems.error(1501, key, "nobody reads this key of the bean. Known are " + known);
+problems.error(1501, key, "is not a key of this bean. Known keys: " + known);
             }
         }
     }

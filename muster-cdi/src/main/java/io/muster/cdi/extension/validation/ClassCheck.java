@@ -31,7 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Problems 1001 to 1003, 1006 to 1013 and 1015: what a replicated class as a whole must not be. */
+/** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1013 and 1015). */
 final class ClassCheck {
     private static final Set<String> FOREIGN_ON_CLASS = Set.of(
             "jakarta.ws.rs.Path",
@@ -81,7 +81,7 @@ final class ClassCheck {
         injections(replicated);
         String group = type.getAnnotation(Replicated.class).group();
         if (!group.matches("[a-z][a-z0-9-]{0,62}")) {
-            problems.error(1015, where, "group '" + group + "' has no valid name. Name it [a-z][a-z0-9-]{0,62}");
+problems.error(1015, where, "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");
         }
         return true;
     }
@@ -96,7 +96,7 @@ final class ClassCheck {
         } else if (javaClass.isInterface()) {
             kind = "an interface";
         } else if (Modifier.isFinal(modifiers)) {
-            kind = "final, and callers get a subclass";
+kind = "final, but the container must subclass it";
         } else if (Modifier.isAbstract(modifiers)) {
             kind = "abstract";
         } else if (javaClass.getEnclosingClass() != null && !Modifier.isStatic(modifiers)) {
@@ -120,7 +120,7 @@ final class ClassCheck {
         problems.error(
                 1002,
                 where,
-                "has no constructor without parameters that is not private. Add one that makes an empty bean");
+"has no non-private constructor without parameters. Add one that creates an empty bean");
     }
 
     private void scope() {
@@ -145,8 +145,8 @@ final class ClassCheck {
                             1006,
                             at(method),
                             "is @" + around.getSimpleName()
-                                    + " in the bean itself, so apply would run through it on every"
-                                    + " replica. Move it to an interceptor class with a binding");
++ " in the bean itself, so it would run on every replica for each write."
++ " Move it to an interceptor class with a binding");
                 }
             }
         }
@@ -161,8 +161,8 @@ final class ClassCheck {
                     problems.error(
                             1009,
                             at.getSimpleName() + "." + field.getName(),
-                            "is a public field, and callers would see the field of a proxy. Make it private and"
-                                    + " add a read");
+"is a public field, so callers would access the field of a proxy. Make it private and"
++ " add a read method");
                 }
             }
         }
@@ -181,14 +181,13 @@ final class ClassCheck {
                         1010,
                         where,
                         "is @" + annotation.annotationType().getSimpleName()
-                                + " too, and that framework needs the managed bean. Inject the replicated bean"
-                                + " into another"
-                                + " class");
++ " too, but that framework needs a managed bean. Inject the replicated bean"
++ " into another class");
             }
             foreign(annotation, where, true);
         }
         if (type.isAnnotationPresent(Specializes.class)) {
-            problems.error(1008, where, "is @Specializes, which does not reach the bean that we make. Remove it");
+problems.error(1008, where, "is @Specializes, which does not apply to replicated beans. Remove it");
         }
     }
 
@@ -206,7 +205,7 @@ final class ClassCheck {
                     1013,
                     at,
                     "is @" + annotation.annotationType().getSimpleName()
-                            + " of MicroProfile Metrics, which fails or does nothing on a bean that an extension makes."
++ " of MicroProfile Metrics, which fails or has no effect on a synthetic bean."
                             + " Remove it");
         }
     }
@@ -231,7 +230,7 @@ final class ClassCheck {
                             1010,
                             at(method),
                             "is @" + name
-                                    + ", and that framework needs the managed bean. Call the bean from another class");
++ ", but that framework needs a managed bean. Call the bean from another class");
                 }
             }
         }
@@ -242,7 +241,7 @@ final class ClassCheck {
                 1007,
                 at,
                 "uses @" + annotation.getSimpleName()
-                        + ", which nobody sees on a replicated bean. Move it to another bean");
++ ", which the container ignores on a replicated bean. Move it to another bean");
     }
 
     private void injections(Set<Class<?>> replicated) {

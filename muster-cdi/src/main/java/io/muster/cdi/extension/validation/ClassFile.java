@@ -15,12 +15,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the deployment checks need of a class file and reflection does not tell: which fields a method stores to, which
- * methods it calls, and which final fields are compile-time constants.
+ * A minimal class file reader. It provides what reflection does not: the code of methods, and which final fields are
+ * compile-time constants.
  *
- * <p>Our own reader, since the class file API of the JDK is newer than release 21 and a library for two questions would
- * be one dependency more. It reads what a class loader has accepted already; what it does not understand ends as {@link
- * IOException}, and the check that asked is skipped aloud.
+ * <p>The JDK's class file API is newer than release 21, and this module uses no libraries. The reader only sees files
+ * that a class loader has accepted. An unsupported construct causes an {@link IOException}, and the caller skips its
+ * check with a warning.
  *
  * <pre>
  * ClassFile { magic u4, minor u2, major u2, constant pool, access u2, this u2, super u2, interfaces,
@@ -96,12 +96,12 @@ final class ClassFile {
         String resource = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
         try (InputStream stream = type.getResourceAsStream(resource)) {
             if (stream == null) {
-                throw new IOException("no class file of " + type.getName() + " at its class loader");
+throw new IOException("the class loader has no class file for " + type.getName());
             }
             byte[] bytes = stream.readNBytes(BYTES_MAX);
             return new ClassFile(bytes);
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new IOException("class file of " + type.getName() + " is cut short or of a newer form", e);
+throw new IOException("the class file of " + type.getName() + " is truncated or has an unsupported format", e);
         }
     }
 

@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into the code of a bean: reads that change state or call a write (problem 1105), and the unchecked exceptions
- * that its writes make, which the caller's side has to know to rebuild them.
+ * Inspects a bean's bytecode. It reports reads that assign a state field or call a write (problem 1105). It also finds
+ * the unchecked exceptions that writes create, which the calling node must know to rebuild them.
  *
- * <p>Why at deployment: a call of a write on {@code this} out of a read passes no interceptor, so it would change one
- * replica without a word.
+ * <p>The check runs at deployment because a call on {@code this} bypasses the interceptors and would silently change
+ * one replica.
  */
 final class CodeCheck {
     private final Class<?> javaClass;
@@ -64,8 +64,7 @@ final class CodeCheck {
                 problems.warning(
                         1415,
                         table.where(read),
-                        "could not be looked through completely; what is missing is not"
-                                + " checked for changes in a read");
+"could not be analyzed completely; the remaining code is not checked for state changes");
             }
         }
     }

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the code of a bean's method through the classes of the application: private methods, lambdas, objects of the
- * state. Code of the platform and of specifications is not followed.
+ * Follows calls from a bean method through the application's classes, including private methods and lambdas. It does
+ * not follow JDK or Jakarta code.
  *
- * <p>A virtual call is taken for a call of the method that its declared type has, or of the bean's own override; what
- * hides behind interfaces and reflection is not seen, and digests find what it does wrong.
+ * <p>A virtual call resolves to the method of the declared type, or to the bean's override. Code behind other
+ * interfaces or reflection is not visited.
  */
 final class CodeWalk {
     private static final int METHODS_MAX = 2_000;

@@ -32,8 +32,8 @@ import org.eclipse.microprofile.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all checks that need no resolved beans over the collected classes and the configuration. Used once, by the
- * thread that deploys.
+ * Validates the replicated classes and the configuration, as far as that needs no bean resolution. Used once, by the
+ * deploying thread.
  */
 public final class DeploymentReader {
     private final BeanManager container;
@@ -144,7 +144,7 @@ public final class DeploymentReader {
         Consistency level =
                 annotation.read().length == 0 ? fallback : annotation.read()[0];
         if (annotation.read().length > 1) {
-            problems.error(1117, javaClass.getSimpleName(), "names several levels for its reads. Name one");
+problems.error(1117, javaClass.getSimpleName(), "specifies several consistency levels for its reads. Specify one");
         }
         Map<ReplicatedBean.Signature, BeanMethod> methods =
                 new MethodReader(javaClass, table, codecs, keys, replicated, problems).read(level, check.exceptions());
@@ -185,7 +185,7 @@ public final class DeploymentReader {
                                     + field.getJavaMember().getName(),
                             "injects " + other.javaClass().getSimpleName() + " of group " + other.group()
                                     + " into a bean of group " + bean.group()
-                                    + ": calls of it are neither atomic nor deterministic. Call it from outside");
++ ": such calls are neither atomic nor deterministic. Call it from outside");
                 }
             }
         }
@@ -197,9 +197,9 @@ public final class DeploymentReader {
                 problems.error(
                         1005,
                         other.getJavaClass().getSimpleName(),
-                        "is a bean of its own that extends the replicated "
-                                + type.getJavaClass().getSimpleName()
-                                + ", so its state would be local. Make it @Replicated, or no bean (@Vetoed)");
+"is a separate bean that extends the replicated class "
++ type.getJavaClass().getSimpleName()
++ ", so its state would be local. Annotate it with @Replicated or @Vetoed");
             }
         }
     }

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Problems 1011 and 1114 once more, for replicated beans that are injected under the type of an interface or a parent:
- * which bean that is, the container can tell only when it knows all of them.
+ * Reports problems 1011 and 1114 for replicated beans that are injected by an interface or superclass. The container
+ * can resolve those only after discovery.
  */
 public final class InjectionCheck {
     private final ReplicatedBean<?> bean;
@@ -61,7 +61,7 @@ public final class InjectionCheck {
                     bean.javaClass().getSimpleName() + "." + field.getName(),
                     "injects " + type.getSimpleName() + " of group " + other.group() + " into a bean of group "
                             + bean.group()
-                            + ": calls of it are neither atomic nor deterministic. Call it from outside");
++ ": such calls are neither atomic nor deterministic. Call it from outside");
         }
     }
 

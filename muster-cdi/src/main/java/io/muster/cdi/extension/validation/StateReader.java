@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the state of one class, and problems 1202, 1203 and 1205 to 1208, which are about its fields. */
+/** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1208. */
 final class StateReader {
     private final AnnotatedType<?> type;
     private final CodeWalk code;
@@ -41,7 +41,7 @@ final class StateReader {
             }
         }
         twice.forEach(id -> problems.error(
-                1208, id, "is the id of two state fields of classes with one simple name. Rename one of the fields"));
+1208, id, "identifies two state fields in classes with the same simple name. Rename one of the fields"));
         Set<String> broken = new HashSet<>();
         for (CodecProblem problem : state.problems()) {
             broken.add(problem.path());
@@ -84,8 +84,7 @@ final class StateReader {
                 problems.error(
                         1207,
                         id,
-                        "is final and immutable, so it is no state, but its value is made when the bean is"
-                                + " made. Make it"
+"is final and immutable, so it is not state, but each instance computes its own value. Make it"
                                 + " static final if it is a constant, or not final if it is state");
             }
         } catch (IOException e) {
