@@ -10,17 +10,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one call of a replicated bean is made, where the defaults do not fit.
+ * Options for the calls of replicated beans that a block of code makes.
  *
  * <pre>{@code
  * int n = CallOptions.key("pay-9").timeout(ofSeconds(2)).call(() -> counters.add("hits", 1));
  * }</pre>
  *
- * <p>A key makes the write inside exactly once for whoever uses that key, on any node and after any failure: the same
- * key with the same arguments gives the stored result. A command id does the same for a call that has failed already:
- * {@link #retry} repeats it under the id that its exception carries. So a block with a key or an id covers one write; a
- * second one in it is refused before it is sent, unless the first had no result. The options hold for calls that the
- * same thread makes inside the block.
+ * <p>With an idempotency key, the write in the block is applied exactly once, on any node and after any failure. A
+ * later call with the same key and arguments returns the stored result. A command id does the same for a call that has
+ * already failed: {@link #retry} repeats the call with the id from its exception.
+ *
+ * <p>A block with a key or an id covers one write. A second write in the block is rejected before it is sent, unless
+ * the first one had no result. The options apply only to calls made by the thread that runs the block.
  */
 public final class CallOptions {
     /** Bound by {@link #call} for its own duration and thread only; the one way from a block to the interceptor. */
@@ -49,43 +50,43 @@ public final class CallOptions {
     }
 
     /**
-     * A call under an idempotency key.
+     * Returns options with an idempotency key.
      *
-     * @param key what names the call for its caller, such as an order number; 1 to 255 bytes in UTF-8
-     * @throws IllegalArgumentException if the key is empty or longer
+     * @param key identifies the call, for example an order number; 1 to 255 bytes in UTF-8
+     * @throws IllegalArgumentException if the key is empty or too long
      */
     public static CallOptions key(String key) {
         return optionalKey(Objects.requireNonNull(key, "key"));
     }
 
     /**
-     * A call under an idempotency key if there is one, such as the optional header of a request.
+     * Returns options with an idempotency key that may be absent, such as an optional request header.
      *
-     * @param key the key; null for none
+     * @param key the key, or null for none
      * @throws IllegalArgumentException if the key is empty or longer than 255 bytes in UTF-8
      */
     public static CallOptions optionalKey(@Nullable String key) {
         int bytes = key == null ? 1 : key.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > WriteOptions.KEY_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "idempotency key of " + bytes + " bytes: give 1 to " + WriteOptions.KEY_BYTES_MAX);
+"the idempotency key has " + bytes + " bytes; use 1 to " + WriteOptions.KEY_BYTES_MAX);
         }
         return new CallOptions(key, null, null, null, null);
     }
 
     /**
-     * Repeats a call that had no result under its own id: if it was applied after all, the answer is the result of that
-     * one application. Repeat it within a minute, on any node, with the same method and arguments; later than that the
-     * answer may be forgotten, and then it is {@link io.muster.SessionExpiredException}.
+     * Returns options that repeat a failed call with its original command id. If the call was applied, the retry
+     * returns the stored result. Retry within a minute, on any node, with the same method and arguments. A later retry
+     * may throw {@link io.muster.SessionExpiredException}.
      *
-     * @param id the id that the exception of the failed call carries, {@link io.muster.MusterException#commandId()}
+     * @param id the id from the exception of the failed call, {@link io.muster.MusterException#commandId()}
      */
     public static CallOptions retry(CommandId id) {
         return new CallOptions(null, Objects.requireNonNull(id, "id"), null, null, null);
     }
 
     /**
-     * Calls with a deadline of their own.
+     * Returns options with a timeout for each call.
      *
      * @param timeout positive, at most 366 days
      */
@@ -94,21 +95,21 @@ public final class CallOptions {
     }
 
     /**
-     * Reads at another level than their methods ask for.
+     * Returns options that override the consistency level of reads.
      *
-     * @param level how fresh the state must be; not {@link Consistency#BOUNDED}, see {@link #readingWithin}
+     * @param level the level; for {@link Consistency#BOUNDED} use {@link #readingWithin}
      */
     public static CallOptions reading(Consistency level) {
         if (level == Consistency.BOUNDED) {
-            throw new IllegalArgumentException("BOUNDED needs its bound: use CallOptions.readingWithin(maxStaleness)");
+throw new IllegalArgumentException("BOUNDED needs a staleness bound; use CallOptions.readingWithin(maxStaleness)");
         }
         return new CallOptions(null, null, null, level, null);
     }
 
     /**
-     * Reads at level {@link Consistency#BOUNDED}, whatever their methods ask for.
+     * Returns options that run all reads at level {@link Consistency#BOUNDED}.
      *
-     * @param maxStaleness how old the state may be; positive, at most 366 days
+     * @param maxStaleness the maximum age of the state; positive, at most 366 days
      */
     public static CallOptions readingWithin(Duration maxStaleness) {
         return new CallOptions(null, null, null, Consistency.BOUNDED, checked("maxStaleness", maxStaleness));
@@ -116,13 +117,13 @@ public final class CallOptions {
 
     private static Duration checked(String what, Duration value) {
         if (value.isZero() || value.isNegative() || value.compareTo(TIMEOUT_MAX) > 0) {
-            throw new IllegalArgumentException(what + " " + value + ": give a positive duration of at most 366 days");
+throw new IllegalArgumentException(what + " " + value + " is out of range; use a positive duration of at most 366 days");
         }
         return value;
     }
 
     /**
-     * The same with a deadline for each call inside.
+     * Returns a copy of these options with a timeout for each call.
      *
      * @param value positive, at most 366 days
      */
@@ -131,13 +132,13 @@ public final class CallOptions {
     }
 
     /**
-     * Makes the call.
+     * Runs a block with these options and returns its result.
      *
-     * @param call what to do, with one write in it if there is a key or an id
-     * @param <T> what it returns
-     * @param <X> what it throws
-     * @return what it returned
-     * @throws X what it threw
+     * @param call the block; it may contain only one write if a key or an id is set
+     * @param <T> the result type
+     * @param <X> the exception type
+     * @return the result of the block
+     * @throws X if the block throws it
      */
     public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
         Block outer = CURRENT.get();
@@ -154,11 +155,11 @@ public final class CallOptions {
     }
 
     /**
-     * Makes a call that returns nothing.
+     * Runs a block that has no result with these options.
      *
-     * @param action what to do, with one write in it if there is a key or an id
-     * @param <X> what it throws
-     * @throws X what it threw
+     * @param action the block; it may contain only one write if a key or an id is set
+     * @param <X> the exception type
+     * @throws X if the block throws it
      */
     public <X extends Exception> void run(Action<X> action) throws X {
         CallOptions.this.<@Nullable Object, X>call(() -> {
@@ -167,44 +168,44 @@ public final class CallOptions {
         });
     }
 
-    /** The block that the calling thread is in; asked by the interceptor of replicated beans. */
+    /** Returns the block that the calling thread is running, if any. Used by Muster's interceptors. */
     public static Optional<Block> current() {
         return Optional.ofNullable(CURRENT.get());
     }
 
     /**
-     * A call that returns something.
+     * A block that returns a result.
      *
-     * @param <T> what it returns
-     * @param <X> what it throws
+     * @param <T> the result type
+     * @param <X> the exception type
      */
     @FunctionalInterface
     public interface Call<T extends @Nullable Object, X extends Exception> {
         /**
-         * Makes the call.
+         * Runs the block.
          *
-         * @return its result
-         * @throws X its failure
+         * @return the result
+         * @throws X if the block fails
          */
         T call() throws X;
     }
 
     /**
-     * A call that returns nothing.
+     * A block that returns no result.
      *
-     * @param <X> what it throws
+     * @param <X> the exception type
      */
     @FunctionalInterface
     public interface Action<X extends Exception> {
         /**
-         * Makes the call.
+         * Runs the block.
          *
-         * @throws X its failure
+         * @throws X if the block fails
          */
         void run() throws X;
     }
 
-    /** One run of a block. */
+    /** One execution of a block, with its options. */
     public static final class Block {
         private final CallOptions options;
         /** The write that has key and id; set back on another thread if the call is asynchronous. */
@@ -214,36 +215,36 @@ public final class CallOptions {
             this.options = options;
         }
 
-        /** Deadline of calls in this block; empty if it sets none. */
+        /** Returns the timeout of calls in this block, if it sets one. */
         public Optional<Duration> timeout() {
             return Optional.ofNullable(options.timeout);
         }
 
-        /** Level of reads in this block; empty if it sets none. */
+        /** Returns the consistency level of reads in this block, if it sets one. */
         public Optional<Consistency> level() {
             return Optional.ofNullable(options.level);
         }
 
-        /** How old the state may be for reads in this block; empty unless their level is bounded. */
+        /** Returns the staleness bound of reads in this block; empty unless their level is bounded. */
         public Optional<Duration> maxStaleness() {
             return Optional.ofNullable(options.maxStaleness);
         }
 
-        /** The idempotency key of the one write in this block; empty if it has none. */
+        /** Returns the idempotency key of the write in this block, if it has one. */
         public Optional<String> key() {
             return Optional.ofNullable(options.key);
         }
 
-        /** The command id of the one write in this block; empty if it has none. */
+        /** Returns the command id of the write in this block, if it has one. */
         public Optional<CommandId> id() {
             return Optional.ofNullable(options.id);
         }
 
         /**
-         * Gives key and id away to a write. A block without both may be taken by any number of writes.
+         * Reserves the key and the id for a write. A block that has neither accepts any number of writes.
          *
-         * @param write bean and method, for the message
-         * @throws IllegalStateException if another write has them already
+         * @param write the bean and method, for the error message
+         * @throws IllegalStateException if another write has already reserved them
          */
         public void take(String write) {
             if (options.key == null && options.id == null) {
@@ -254,12 +255,12 @@ public final class CallOptions {
                 throw new IllegalStateException(
                         (options.key == null ? "the command id " + options.id : "the key '" + options.key + "'")
                                 + " covers one write and was used for " + other + "; call " + write
-                                + " in a block of its own");
++ " in a separate block");
             }
             usedBy = write;
         }
 
-        /** The write that took key and id had no result, so it may be repeated in this block. */
+        /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
         public void giveBack() {
             usedBy = null;
         }

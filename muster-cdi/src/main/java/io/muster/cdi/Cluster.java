@@ -9,41 +9,42 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * What this node knows about its cluster; inject it. All answers are local views, taken without asking anybody.
+ * An injectable view of the cluster from this node. Queries are answered locally, without contacting other nodes.
  *
- * <p>What happens in the cluster comes as CDI events of type {@link io.muster.ClusterEvent}, synchronous observers in
- * order, {@code @ObservesAsync} as well.
+ * <p>Changes in the cluster are fired as CDI events of type {@link io.muster.ClusterEvent}. Synchronous observers
+ * receive them in order. {@code @ObservesAsync} is also supported. Muster logs the exceptions of both kinds of
+ * observer.
  */
 public interface Cluster {
 
-    /** Id of this node. */
+    /** Returns the id of this node. */
     String self();
 
-    /** Names of the groups of this node. */
+    /** Returns the names of this node's groups. */
     List<String> groups();
 
-    /** What is known of the default group, or of the only one, as {@link #status(String)}. */
+    /** Returns the {@linkplain #status(String) status} of the default group, or of the only group. */
     ClusterStatus status();
 
     /**
-     * What is known of a group. For the {@linkplain ClusterStatus#digest() digest} the whole state may be read, and
-     * writes wait meanwhile: who does not compare digests asks {@link #glance(String)}.
+     * Returns the status of a group. Computing the {@linkplain ClusterStatus#digest() digest} may read the whole state
+     * and delay writes. Use {@link #glance(String)} unless you compare digests.
      *
-     * @param group its name
+     * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     ClusterStatus status(String group);
 
-    /** What is known of the default group, or of the only one, as {@link #glance(String)}. */
+    /** Returns the {@linkplain #glance(String) status without digest} of the default group, or of the only group. */
     default ClusterStatus glance() {
         return status();
     }
 
     /**
-     * The same as {@link #status(String)} without the digest, which is 0: for probes, and for whoever asks often. Costs
-     * the same however large the state is.
+     * Returns the status of a group with a digest of 0. The cost does not depend on the size of the state, so this
+     * method suits probes and frequent polling.
      *
-     * @param group its name
+     * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     default ClusterStatus glance(String group) {
@@ -51,33 +52,33 @@ public interface Cluster {
     }
 
     /**
-     * What can be waited for in a group without blocking: a leader, a member, an index.
+     * Returns the conditions of a group that can be awaited without blocking, such as a leader, a member or an index.
      *
-     * @param group its name
+     * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     Conditions when(String group);
 
     /**
-     * Counters and gauges of this node by the names that the metrics endpoint uses, labels included: {@code
-     * muster_write_total{outcome="ok"}}.
+     * Returns this node's counters and gauges. The keys are the names used by the metrics endpoint, including labels:
+     * {@code muster_write_total{outcome="ok"}}.
      */
     SortedMap<String, Long> metrics();
 
-    /** Changes who the members are, and who leads. */
+    /** Returns the operations that change membership and leadership. */
     Administration administration();
 
-    /** What can be waited for in the default group, as {@link #when(String)}. */
+    /** Returns the {@linkplain #when(String) conditions} of the default group. */
     default Conditions when() {
         return when(glance().group());
     }
 
-    /** The members of the default group. */
+    /** Returns the members of the default group. */
     default List<Member> members() {
         return glance().members();
     }
 
-    /** Who leads the default group; empty if no leader is known here. */
+    /** Returns the leader of the default group; empty if this node knows no leader. */
     default Optional<Member> leader() {
         ClusterStatus status = glance();
         return status.members().stream()

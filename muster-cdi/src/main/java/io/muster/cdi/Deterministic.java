@@ -9,12 +9,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Qualifies sources of time and randomness that give the same answers on every replica: {@code Clock}, {@code
- * InstantSource} and {@code RandomGenerator}.
+ * Qualifies a {@code Clock}, {@code InstantSource} or {@code RandomGenerator} that returns the same values on every
+ * replica.
  *
- * <p>The clock shows the time of the entry while a write is applied, the time of the last applied entry in a read, and
- * the system's time everywhere else. The random generator is seeded afresh for each write; in a read it refuses with
- * {@code IllegalStateException}, since what it gave would differ from node to node.
+ * <p>The clock returns the time of the log entry during a write, the time of the last applied entry during a read, and
+ * the system time elsewhere. The random generator is reseeded for each write. During a read it throws
+ * {@code IllegalStateException}, because its values would differ between nodes.
  */
 @Qualifier
 @Documented
@@ -22,11 +22,11 @@ import java.lang.annotation.Target;
 @Target({ElementType.FIELD, ElementType.PARAMETER, ElementType.METHOD, ElementType.TYPE})
 public @interface Deterministic {
 
-    /** The annotation as a value. */
+    /** Supports inline instantiation of the qualifier. */
     final class Literal extends AnnotationLiteral<Deterministic> implements Deterministic {
         private static final long serialVersionUID = 1L;
 
-        /** The one instance. */
+        /** The shared instance. */
         public static final Literal INSTANCE = new Literal();
 
         private Literal() {}

@@ -2,54 +2,54 @@ package io.muster.cdi;
 
 import java.time.Duration;
 
-/** Whether this node leads; inject it. Speaks of the default group, or of the only one. */
+/** An injectable view of the leadership of the default group, or of the only group. */
 public interface Leadership {
 
     /**
-     * Whether this node leads now. True only within confirmed quorum contact: a leader that lost its majority says
-     * false within one election timeout.
+     * Returns whether this node is the leader and has confirmed contact with a quorum. A leader that loses its majority
+     * returns false within one election timeout.
      */
     boolean isLeader();
 
     /**
-     * A number that grows with every leader. Hand it to what you write to outside the cluster, and let that refuse
-     * smaller numbers.
+     * Returns a number that increases with every new leader. Send it with writes to external systems, and have them
+     * reject smaller numbers.
      *
-     * @return the token, 0 if this node does not lead
+     * @return the token, or 0 if this node is not the leader
      */
     long fencingToken();
 
     /**
-     * Waits until a leader is known here.
+     * Waits until this node knows a leader.
      *
-     * @param timeout deadline
-     * @return id of the leader
-     * @throws io.muster.NoQuorumException if none is known at the deadline, with the reason
-     * @throws io.muster.NotReadyException if this node stops meanwhile
+     * @param timeout the maximum time to wait
+     * @return the id of the leader
+     * @throws io.muster.NoQuorumException if no leader is known in time; the message gives the reason
+     * @throws io.muster.NotReadyException if this node stops during the wait
      */
     String awaitLeader(Duration timeout);
 
     /**
-     * Hands the leadership over, from whoever has it.
+     * Transfers leadership from the current leader to the given node.
      *
-     * @param id id of the next leader
-     * @param timeout deadline
-     * @throws io.muster.MembershipException if that node cannot lead, or does not lead at the deadline
+     * @param id the id of the transfer target
+     * @param timeout the maximum time to wait
+     * @throws io.muster.MembershipException if the target cannot lead, or does not become leader in time
      */
     void transferTo(String id, Duration timeout);
 
     /**
-     * Lets whoever leads hand over to the voter that is best prepared.
+     * Transfers leadership from the current leader to the most suitable voter.
      *
-     * @param timeout deadline
-     * @throws io.muster.MembershipException if nobody else can lead
+     * @param timeout the maximum time to wait
+     * @throws io.muster.MembershipException if no other node can lead
      */
     void stepDown(Duration timeout);
 
     /**
-     * The same for another group.
+     * Returns the leadership of another group.
      *
-     * @param group its name
+     * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
     Leadership of(String group);

@@ -8,10 +8,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a {@link Replicated} bean that changes nothing; it runs on the replica of the node where it is called.
+ * Marks a method of a {@link Replicated} bean that does not change state. It runs on the replica of the calling node.
  *
- * <p>No write is applied while it runs, so it sees a consistent state of all beans of its group, and it should be
- * short. What it returns is copied if it could change later.
+ * <p>No write is applied while a read runs. The read therefore sees a consistent state of all beans in its group, and
+ * should be short. A mutable result is copied before it is returned.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -19,21 +19,20 @@ import java.lang.annotation.Target;
 public @interface Read {
 
     /**
-     * What the read may not miss, one level; nothing means the level of the bean. The key {@code
-     * muster.bean.<Bean>.<method>.consistency} overrides it.
+     * The consistency level; at most one. The default is the level of the bean. The key
+     * {@code muster.bean.<Bean>.<method>.consistency} overrides it.
      */
     Consistency[] value() default {};
 
     /**
-     * How old the state may be for a read at level {@link Consistency#BOUNDED}, for example {@code "500ms"}; belongs to
-     * that level only. The key {@code muster.bean.<Bean>.<method>.max-staleness} overrides it.
+     * The maximum age of the state, for example {@code "500ms"}. Allowed only at level {@link Consistency#BOUNDED}. The
+     * key {@code muster.bean.<Bean>.<method>.max-staleness} overrides it.
      */
     String maxStaleness() default "";
 
     /**
-     * Deadline of the wait for that level, for example {@code "500ms"}; empty means {@code muster.read.timeout}. The
-     * key
-     * {@code muster.bean.<Bean>.<method>.timeout} overrides it.
+     * The maximum time to wait for the consistency level, for example {@code "500ms"}. The default is
+     * {@code muster.read.timeout}. The key {@code muster.bean.<Bean>.<method>.timeout} overrides it.
      */
     String timeout() default "";
 }

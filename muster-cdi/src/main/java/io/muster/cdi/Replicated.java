@@ -10,12 +10,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A bean whose writes run once on every replica of a group, in one order, and are durable on a quorum before they
- * return.
+ * Marks a bean whose state is replicated. Each write runs once on every replica of the group, in the same order, and is
+ * durable on a quorum before it returns.
  *
- * <p>Its state is every field that is not static, not transient and not injected. Inject the class as any other bean;
- * what you get is a facade that sends {@link Write} methods through the log and answers {@link Read} methods from the
- * local replica. Implies {@link ApplicationScoped}. Not inherited: a subclass is a bean of its own.
+ * <p>The state consists of all fields that are not static, transient or injected. Inject the class like any other bean.
+ * The injected facade sends {@link Write} methods through the log and runs {@link Read} methods on the local replica.
+ *
+ * <p>This annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
  */
 @Stereotype
 @ApplicationScoped
@@ -25,17 +26,19 @@ import java.lang.annotation.Target;
 public @interface Replicated {
 
     /**
-     * Stable name of the bean in its group; empty means the simple name of the class. It stands in every command in
-     * the log: set it before the class is renamed.
+     * The stable name of the bean in its group. The default is the simple class name. Every logged command contains the
+     * name, so set it before you rename the class.
      */
     String value() default "";
 
-    /** Raft group of the bean. Beans of one group share one order, and a write may change several of them at once. */
+    /**
+     * The Raft group of the bean. Beans in a group share one log, and a write can change several of them atomically.
+     */
     String group() default "default";
 
     /**
-     * Level of reads that name none, and of public methods without annotation; nothing means {@code
-     * muster.read.default}, which is linearizable unless it is set.
+     * The consistency level of reads that specify none, including public methods without an annotation. The default is
+     * {@code muster.read.default}, which is linearizable unless configured.
      */
     Consistency[] read() default {};
 }

@@ -7,11 +7,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a {@link Replicated} bean that reads what its {@link Snapshot} method has written, here or on another
+ * Marks the method of a {@link Replicated} bean that reads what its {@link Snapshot} method wrote, on this or another
  * member.
  *
- * <p>It takes a {@link io.muster.spi.SnapshotIn}, returns nothing and is not public. The other fields have been read
- * before. It replaces everything: there may be an older state, of which nothing may stay.
+ * <p>The method takes a {@link io.muster.spi.SnapshotIn}, returns {@code void} and is not public. Muster restores the
+ * other fields first. The method must replace all earlier content, because the bean may hold an older state.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,12 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a {@link Replicated} bean that writes what its {@code transient} fields hold, for structures that the
- * codec does not know, or that are larger than memory. All other fields are written without it.
+ * Marks the method of a {@link Replicated} bean that saves its {@code transient} fields. Use it for structures that the
+ * codec does not support or that are larger than memory. Muster saves all other fields itself.
  *
- * <p>It takes a {@link io.muster.spi.SnapshotOut}, returns nothing, is not public, and changes nothing. It is called
- * when the state of the group is written out, perhaps twice, and once at the start on the empty bean; no write runs
- * meanwhile. {@link Restore} reads what it has written.
+ * <p>The method takes a {@link io.muster.spi.SnapshotOut}, returns {@code void}, is not public and must not change
+ * state. Muster calls it once at startup on the empty bean, and once or twice for each snapshot. No write runs during
+ * the call. The {@link Restore} method reads the data back.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,5 +1,7 @@
 /**
- * What a bean author imports: annotations and the injectable view of the cluster.
+ * Annotations for replicated beans, and injectable views of the cluster.
+ *
+ * <p>This package is public API.
  */
 @NullMarked
 package io.muster.cdi;

@@ -68,7 +68,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1003 OneOfAll: has the scope @Singleton", ClassMistakes.OneOfAll.class),
                 c("MUSTER-1003 PerRequest: has the scope @RequestScoped", ClassMistakes.PerRequest.class),
                 c("MUSTER-1004 Sound: has the name Sound of ", ClassMistakes.SameName.class, sound),
-                c("MUSTER-1005 Child: is a bean of its own", sound, ClassMistakes.Child.class),
+                c("MUSTER-1005 Child: is a separate bean", sound, ClassMistakes.Child.class),
                 c("MUSTER-1006 AroundItself.around(InvocationContext):", ClassMistakes.AroundItself.class),
                 c("MUSTER-1007 Observer.on(String): uses @Observes", ClassMistakes.Observer.class),
                 c("MUSTER-1007 Producer.text(): uses @Produces", ClassMistakes.Producer.class),
@@ -82,7 +82,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1012 TransactionalClass:", ClassMistakes.TransactionalClass.class),
                 c("MUSTER-1012 TransactionalWrite.put():", ClassMistakes.TransactionalWrite.class),
                 c("MUSTER-1013 Measured.count(): is @Counted", ClassMistakes.Measured.class),
-                c("MUSTER-1015 BadGroup: group 'No Group'", ClassMistakes.BadGroup.class),
+                c("MUSTER-1015 BadGroup: group name 'No Group'", ClassMistakes.BadGroup.class),
                 c("MUSTER-1114 InjectsOtherGroup.sound:", ClassMistakes.InjectsOtherGroup.class, sound));
     }
 
@@ -124,21 +124,21 @@ class ProblemCatalogueTest {
                 c("MUSTER-1115 VoidRead.look():", MethodMistakes.VoidRead.class),
                 c("MUSTER-1116 HiddenWrite.put():", MethodMistakes.HiddenWrite.class),
                 c(
-                        "MUSTER-1110 BoundedRead.get(): reads at level BOUNDED and names no",
+                        "MUSTER-1110 BoundedRead.get(): reads at level BOUNDED without a",
                         MethodMistakes.BoundedRead.class),
-                c("MUSTER-1110 BoundWithoutLevel.get(): names maxStaleness", MethodMistakes.BoundWithoutLevel.class),
+                c("MUSTER-1110 BoundWithoutLevel.get(): sets maxStaleness", MethodMistakes.BoundWithoutLevel.class),
                 c("MUSTER-1110 OddBound.get(): maxStaleness '0s'", MethodMistakes.OddBound.class),
-                c("MUSTER-1117 TwoLevels.get(): names 2 levels", MethodMistakes.TwoLevels.class));
+                c("MUSTER-1117 TwoLevels.get(): specifies 2 consistency levels", MethodMistakes.TwoLevels.class));
     }
 
     static Stream<Case> stateMistakes() {
         return Stream.of(
-                c("MUSTER-1111 OnlySaves.save(SnapshotOut): is a @Snapshot, and no", StateMistakes.OnlySaves.class),
-                c("MUSTER-1111 OnlyRestores.load(SnapshotIn): is a @Restore, and no", StateMistakes.OnlyRestores.class),
-                c("MUSTER-1111 OddForm.save(SnapshotOut): is a @Snapshot of another", StateMistakes.OddForm.class),
+                c("MUSTER-1111 OnlySaves.save(SnapshotOut): is a @Snapshot, but no", StateMistakes.OnlySaves.class),
+                c("MUSTER-1111 OnlyRestores.load(SnapshotIn): is a @Restore, but no", StateMistakes.OnlyRestores.class),
+                c("MUSTER-1111 OddForm.save(SnapshotOut): is a @Snapshot with the wrong", StateMistakes.OddForm.class),
                 c("MUSTER-1111 OpenRestore.load(SnapshotIn): is a @Restore that", StateMistakes.OpenRestore.class),
                 c(
-                        "MUSTER-1111 CarriesTwice.save(SnapshotOut): is a @Snapshot beside",
+                        "MUSTER-1111 CarriesTwice.save(SnapshotOut): is a @Snapshot, and so is",
                         StateMistakes.CarriesTwice.class),
                 c("MUSTER-1201 StreamArgument.put: parameter in: InputStream", StateMistakes.StreamArgument.class),
                 c("MUSTER-1201 ThreadResult.start: result: Thread", StateMistakes.ThreadResult.class),
@@ -206,9 +206,9 @@ class ProblemCatalogueTest {
                 ClassMistakes.Sound.class);
         assertEquals(4, found.size(), () -> String.join("\n", found));
         assertTrue(found.get(0).startsWith("MUSTER-1501 muster.bean.Nobody.put.timeout: names no replicated bean"));
-        assertTrue(found.get(1).startsWith("MUSTER-1501 muster.bean.Sound.putt.timeout: nobody reads this key"));
+        assertTrue(found.get(1).startsWith("MUSTER-1501 muster.bean.Sound.putt.timeout: is not a key of this bean"));
         assertTrue(found.get(2).startsWith("MUSTER-1502 muster.bean.Sound.put.timeout: 'later' is not a duration"));
-        assertTrue(found.get(3).startsWith("MUSTER-1502 muster.bean.Sound.size.consistency: 'STRONG' is no level"));
+        assertTrue(found.get(3).startsWith("MUSTER-1502 muster.bean.Sound.size.consistency: 'STRONG' is not a consistency level"));
     }
 
     @Test

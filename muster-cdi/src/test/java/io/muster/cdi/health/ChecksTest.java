@@ -193,7 +193,7 @@ class ChecksTest {
         assertTrue(isUp(liveness(noQuorum)));
         HealthCheckResponse stuck = liveness(new View(ClusterStatus.Phase.RUNNING, 0, null, null, 31_000));
         assertFalse(isUp(stuck));
-        assertEquals("MUSTER-9003 the loop has got nowhere for 31000 ms", data(stuck, "reason"));
+        assertEquals("MUSTER-9003 the loop has made no progress for 31000 ms", data(stuck, "reason"));
         View failed = new View(ClusterStatus.Phase.HALTED, 0, null, "MUSTER-0202 fsync failed", 0);
         assertEquals("MUSTER-0202", data(liveness(failed), "code"));
         View full = new View(ClusterStatus.Phase.HALTED, 0, null, "MUSTER-0201 the disk is full", 90_000);
