@@ -69,7 +69,7 @@ public final class CallOptions {
         int bytes = key == null ? 1 : key.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > WriteOptions.KEY_BYTES_MAX) {
             throw new IllegalArgumentException(
-"the idempotency key has " + bytes + " bytes; use 1 to " + WriteOptions.KEY_BYTES_MAX);
+                    "the idempotency key has " + bytes + " bytes; use 1 to " + WriteOptions.KEY_BYTES_MAX);
         }
         return new CallOptions(key, null, null, null, null);
     }
@@ -101,7 +101,8 @@ public final class CallOptions {
      */
     public static CallOptions reading(Consistency level) {
         if (level == Consistency.BOUNDED) {
-throw new IllegalArgumentException("BOUNDED needs a staleness bound; use CallOptions.readingWithin(maxStaleness)");
+            throw new IllegalArgumentException(
+                    "BOUNDED needs a staleness bound; use CallOptions.readingWithin(maxStaleness)");
         }
         return new CallOptions(null, null, null, level, null);
     }
@@ -117,7 +118,8 @@ throw new IllegalArgumentException("BOUNDED needs a staleness bound; use CallOpt
 
     private static Duration checked(String what, Duration value) {
         if (value.isZero() || value.isNegative() || value.compareTo(TIMEOUT_MAX) > 0) {
-throw new IllegalArgumentException(what + " " + value + " is out of range; use a positive duration of at most 366 days");
+            throw new IllegalArgumentException(
+                    what + " " + value + " is out of range; use a positive duration of at most 366 days");
         }
         return value;
     }
@@ -255,7 +257,7 @@ throw new IllegalArgumentException(what + " " + value + " is out of range; use a
                 throw new IllegalStateException(
                         (options.key == null ? "the command id " + options.id : "the key '" + options.key + "'")
                                 + " covers one write and was used for " + other + "; call " + write
-+ " in a separate block");
+                                + " in a separate block");
             }
             usedBy = write;
         }

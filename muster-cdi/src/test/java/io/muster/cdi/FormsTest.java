@@ -195,6 +195,6 @@ class FormsTest {
             cause = cause.getCause();
         }
         assertInstanceOf(NotReadyException.class, cause);
-        assertTrue(cause.toString().contains("before the node has been started"), cause::toString);
+        assertTrue(cause.toString().contains("the node has not started yet"), cause::toString);
     }
 }

@@ -31,11 +31,15 @@ class ObserverFailureTest {
         }
     }
 
+    private static String rootMessage(Throwable failure) {
+        return failure.getCause() == null ? String.valueOf(failure.getMessage()) : rootMessage(failure.getCause());
+    }
+
     @Test
     void everyFailureOfAnObserverIsLogged() throws InterruptedException {
         BlockingQueue<String> logged = new LinkedBlockingQueue<>();
         Logger logger = Logger.getLogger("io.muster.cdi");
-        logger.setFilter(line -> line.getThrown() == null || !logged.add(line.getThrown().getMessage()));
+        logger.setFilter(line -> line.getThrown() == null || !logged.add(rootMessage(line.getThrown())));
         try (Container container = Container.of(Failing.class)) {
             Set<String> messages = new TreeSet<>();
             for (int i = 0; i < 3; i++) {

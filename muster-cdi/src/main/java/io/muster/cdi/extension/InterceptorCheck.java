@@ -66,13 +66,14 @@ final class InterceptorCheck {
                 where,
                 "calls " + String.join(", ", methods) + " through the interceptor " + interceptor
                         + ", which has a priority above the router's or is enabled in beans.xml only,"
-+ " so it would never run. Give it a @Priority below 4900"));
+                        + " so it would never run. Give it a @Priority below 4900"));
         maybe.forEach((interceptor, methods) -> problems.warning(
                 1017,
                 where,
                 "has a binding of the interceptor " + interceptor + " for " + String.join(", ", methods)
-+ ", but the interceptor has no @Priority, so it does not run here even if a beans.xml enables it."
-+ " Give it a @Priority below 4900"));
+                        + ", but the interceptor has no @Priority, so it does not run here"
+                        + " even if a beans.xml enables it."
+                        + " Give it a @Priority below 4900"));
     }
 
     /** A container decorates only what it makes itself. */
@@ -84,7 +85,7 @@ final class InterceptorCheck {
                     1008,
                     bean.javaClass().getSimpleName(),
                     "is decorated by " + decorator.getBeanClass().getSimpleName()
-+ ", but decorators do not apply to replicated beans. Use an interceptor");
+                            + ", but decorators do not apply to replicated beans. Use an interceptor");
         }
     }
 

@@ -83,25 +83,25 @@ final class MusterLifecycle {
         ClassLoader outer = thread.getContextClassLoader();
         thread.setContextClassLoader(application);
         try {
-container.getEvent().select(ClusterEvent.class).fireAsync(event).exceptionally(failure -> {
-    logAsyncFailures(event, failure);
-    return event;
-});
-container.getEvent().select(ClusterEvent.class).fire(event);
-} catch (RuntimeException | Error e) {
-LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
+            container.getEvent().select(ClusterEvent.class).fireAsync(event).exceptionally(failure -> {
+                logAsyncFailures(event, failure);
+                return event;
+            });
+            container.getEvent().select(ClusterEvent.class).fire(event);
+        } catch (RuntimeException | Error e) {
+            LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
         } finally {
             thread.setContextClassLoader(outer);
         }
-}
-
-/** CDI reports the exceptions of all asynchronous observers as suppressed exceptions of one failure. */
-private static void logAsyncFailures(ClusterEvent event, Throwable failure) {
-    Throwable[] suppressed = failure.getSuppressed();
-    for (Throwable each : suppressed.length == 0 ? new Throwable[] {failure} : suppressed) {
-        LOG.log(Level.WARNING, "an asynchronous observer of " + event + " failed", each);
     }
-}
+
+    /** CDI reports the exceptions of all asynchronous observers as suppressed exceptions of one failure. */
+    private static void logAsyncFailures(ClusterEvent event, Throwable failure) {
+        Throwable[] suppressed = failure.getSuppressed();
+        for (Throwable each : suppressed.length == 0 ? new Throwable[] {failure} : suppressed) {
+            LOG.log(Level.WARNING, "an asynchronous observer of " + event + " failed", each);
+        }
+    }
 
     /** Stops the node, then ends the plain instances. Does nothing the second time, or if nothing was started. */
     synchronized void stop() {
@@ -149,8 +149,8 @@ private static void logAsyncFailures(ClusterEvent event, Throwable failure) {
 
     private NotReadyException notReady() {
         String text = phase == ClusterStatus.Phase.STARTING
-? "the node has not started yet; make the call after @Initialized(ApplicationScoped.class)"
-: "the application is stopping";
+                ? "the node has not started yet; make the call after @Initialized(ApplicationScoped.class)"
+                : "the application is stopping";
         return new NotReadyException(phase, text, null);
     }
 }

@@ -73,6 +73,6 @@ public class LivenessCheck implements HealthCheck {
     }
 
     private static String stuck(String thread, long age) {
-return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
+        return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
     }
 }

@@ -32,9 +32,9 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
     private final RequestSession sessions;
     private final MusterConfig.SessionText carrier;
 
-/** For container proxies only. Jakarta REST requires a provider to have a public constructor. */
-@SuppressWarnings("NullAway") // a proxy never reads the fields
-public SessionFilter() {
+    /** For container proxies only. Jakarta REST requires a provider to have a public constructor. */
+    @SuppressWarnings("NullAway") // a proxy never reads the fields
+    public SessionFilter() {
         this.sessions = null;
         this.carrier = null;
     }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public class StatusResource {
     private final Cluster cluster;
 
-/** For container proxies only. Jakarta REST requires a resource to have a public constructor. */
-@SuppressWarnings("NullAway") // a proxy never reads the field
-public StatusResource() {
+    /** For container proxies only. Jakarta REST requires a resource to have a public constructor. */
+    @SuppressWarnings("NullAway") // a proxy never reads the field
+    public StatusResource() {
         this.cluster = null;
     }
 

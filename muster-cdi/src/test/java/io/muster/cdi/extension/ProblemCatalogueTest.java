@@ -123,9 +123,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1110 NoTimeout.get():", MethodMistakes.NoTimeout.class),
                 c("MUSTER-1115 VoidRead.look():", MethodMistakes.VoidRead.class),
                 c("MUSTER-1116 HiddenWrite.put():", MethodMistakes.HiddenWrite.class),
-                c(
-                        "MUSTER-1110 BoundedRead.get(): reads at level BOUNDED without a",
-                        MethodMistakes.BoundedRead.class),
+                c("MUSTER-1110 BoundedRead.get(): reads at level BOUNDED without a", MethodMistakes.BoundedRead.class),
                 c("MUSTER-1110 BoundWithoutLevel.get(): sets maxStaleness", MethodMistakes.BoundWithoutLevel.class),
                 c("MUSTER-1110 OddBound.get(): maxStaleness '0s'", MethodMistakes.OddBound.class),
                 c("MUSTER-1117 TwoLevels.get(): specifies 2 consistency levels", MethodMistakes.TwoLevels.class));
@@ -208,7 +206,8 @@ class ProblemCatalogueTest {
         assertTrue(found.get(0).startsWith("MUSTER-1501 muster.bean.Nobody.put.timeout: names no replicated bean"));
         assertTrue(found.get(1).startsWith("MUSTER-1501 muster.bean.Sound.putt.timeout: is not a key of this bean"));
         assertTrue(found.get(2).startsWith("MUSTER-1502 muster.bean.Sound.put.timeout: 'later' is not a duration"));
-        assertTrue(found.get(3).startsWith("MUSTER-1502 muster.bean.Sound.size.consistency: 'STRONG' is not a consistency level"));
+        assertTrue(found.get(3)
+                .startsWith("MUSTER-1502 muster.bean.Sound.size.consistency: 'STRONG' is not a consistency level"));
     }
 
     @Test

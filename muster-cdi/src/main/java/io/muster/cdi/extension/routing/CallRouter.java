@@ -75,8 +75,8 @@ public final class CallRouter {
         if (!turn.group().equals(bean.group())) {
             throw new IllegalStateException("MUSTER-1114 " + method.where() + " of group " + bean.group()
                     + " was called inside group " + turn.group()
-+ ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
-+ " beans in one group");
+                    + ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
+                    + " beans in one group");
         }
         if (!turn.applies() && method instanceof WriteMethod) {
             throw new IllegalStateException("MUSTER-1105 " + method.where()

@@ -66,8 +66,8 @@ public final class CallerSessions implements ClientSession, RequestSession {
         if (!brought.tokens().isEmpty()) {
             check(brought);
             if (own == null) {
-throw new IllegalStateException("no request is active, and the session shared outside"
-+ " requests cannot accept a token. Put @ActivateRequestContext on the method");
+                throw new IllegalStateException("no request is active, and the session shared outside"
+                        + " requests cannot accept a token. Put @ActivateRequestContext on the method");
             }
             brought.tokens().forEach(own::saw);
         }

@@ -150,7 +150,9 @@ public final class WriteInvocation {
         open = false;
         if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
             return new CommandTimeoutException(
-"an earlier attempt of this call may be in the log; the last attempt failed with: " + failure.getMessage(), id);
+                    "an earlier attempt of this call may be in the log; the last attempt failed with: "
+                            + failure.getMessage(),
+                    id);
         }
         return failure;
     }

@@ -52,7 +52,7 @@ final class BeanKeys {
             for (String key : names) {
                 boolean known = beans.stream().anyMatch(bean -> key.startsWith(ConfigKeys.BEAN_PREFIX + bean + "."));
                 if (!known) {
-problems.error(1501, key, "names no replicated bean. Known beans: " + new TreeSet<>(beans));
+                    problems.error(1501, key, "names no replicated bean. Known beans: " + new TreeSet<>(beans));
                 }
             }
         }
@@ -78,7 +78,7 @@ problems.error(1501, key, "names no replicated bean. Known beans: " + new TreeSe
     static Duration positive(String text) {
         Duration duration = MusterConfig.duration(text);
         if (duration.isZero() || duration.isNegative()) {
-throw new IllegalArgumentException("'" + text + "' is not positive. Use a positive duration");
+            throw new IllegalArgumentException("'" + text + "' is not positive. Use a positive duration");
         }
         return duration;
     }
@@ -90,7 +90,7 @@ throw new IllegalArgumentException("'" + text + "' is not positive. Use a positi
                 return Consistency.valueOf(text.strip().toUpperCase(Locale.ROOT));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-"'" + text + "' is not a consistency level. Use one of " + List.of(Consistency.values()), e);
+                        "'" + text + "' is not a consistency level. Use one of " + List.of(Consistency.values()), e);
             }
         });
     }
@@ -115,7 +115,7 @@ throw new IllegalArgumentException("'" + text + "' is not positive. Use a positi
         for (String key : source.names()) {
             if (key.startsWith(prefix) && !asked.contains(key)) {
                 List<String> known = new ArrayList<>(new TreeSet<>(asked));
-problems.error(1501, key, "is not a key of this bean. Known keys: " + known);
+                problems.error(1501, key, "is not a key of this bean. Known keys: " + known);
             }
         }
     }

@@ -81,7 +81,8 @@ final class ClassCheck {
         injections(replicated);
         String group = type.getAnnotation(Replicated.class).group();
         if (!group.matches("[a-z][a-z0-9-]{0,62}")) {
-problems.error(1015, where, "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");
+            problems.error(
+                    1015, where, "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");
         }
         return true;
     }
@@ -96,7 +97,7 @@ problems.error(1015, where, "group name '" + group + "' is invalid. Use a name t
         } else if (javaClass.isInterface()) {
             kind = "an interface";
         } else if (Modifier.isFinal(modifiers)) {
-kind = "final, but the container must subclass it";
+            kind = "final, but the container must subclass it";
         } else if (Modifier.isAbstract(modifiers)) {
             kind = "abstract";
         } else if (javaClass.getEnclosingClass() != null && !Modifier.isStatic(modifiers)) {
@@ -118,9 +119,7 @@ kind = "final, but the container must subclass it";
             }
         }
         problems.error(
-                1002,
-                where,
-"has no non-private constructor without parameters. Add one that creates an empty bean");
+                1002, where, "has no non-private constructor without parameters. Add one that creates an empty bean");
     }
 
     private void scope() {
@@ -145,8 +144,8 @@ kind = "final, but the container must subclass it";
                             1006,
                             at(method),
                             "is @" + around.getSimpleName()
-+ " in the bean itself, so it would run on every replica for each write."
-+ " Move it to an interceptor class with a binding");
+                                    + " in the bean itself, so it would run on every replica for each write."
+                                    + " Move it to an interceptor class with a binding");
                 }
             }
         }
@@ -161,8 +160,8 @@ kind = "final, but the container must subclass it";
                     problems.error(
                             1009,
                             at.getSimpleName() + "." + field.getName(),
-"is a public field, so callers would access the field of a proxy. Make it private and"
-+ " add a read method");
+                            "is a public field, so callers would access the field of a proxy. Make it private and"
+                                    + " add a read method");
                 }
             }
         }
@@ -181,13 +180,13 @@ kind = "final, but the container must subclass it";
                         1010,
                         where,
                         "is @" + annotation.annotationType().getSimpleName()
-+ " too, but that framework needs a managed bean. Inject the replicated bean"
-+ " into another class");
+                                + " too, but that framework needs a managed bean. Inject the replicated bean"
+                                + " into another class");
             }
             foreign(annotation, where, true);
         }
         if (type.isAnnotationPresent(Specializes.class)) {
-problems.error(1008, where, "is @Specializes, which does not apply to replicated beans. Remove it");
+            problems.error(1008, where, "is @Specializes, which does not apply to replicated beans. Remove it");
         }
     }
 
@@ -205,7 +204,7 @@ problems.error(1008, where, "is @Specializes, which does not apply to replicated
                     1013,
                     at,
                     "is @" + annotation.annotationType().getSimpleName()
-+ " of MicroProfile Metrics, which fails or has no effect on a synthetic bean."
+                            + " of MicroProfile Metrics, which fails or has no effect on a synthetic bean."
                             + " Remove it");
         }
     }
@@ -230,7 +229,7 @@ problems.error(1008, where, "is @Specializes, which does not apply to replicated
                             1010,
                             at(method),
                             "is @" + name
-+ ", but that framework needs a managed bean. Call the bean from another class");
+                                    + ", but that framework needs a managed bean. Call the bean from another class");
                 }
             }
         }
@@ -241,7 +240,7 @@ problems.error(1008, where, "is @Specializes, which does not apply to replicated
                 1007,
                 at,
                 "uses @" + annotation.getSimpleName()
-+ ", which the container ignores on a replicated bean. Move it to another bean");
+                        + ", which the container ignores on a replicated bean. Move it to another bean");
     }
 
     private void injections(Set<Class<?>> replicated) {

@@ -96,12 +96,13 @@ final class ClassFile {
         String resource = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
         try (InputStream stream = type.getResourceAsStream(resource)) {
             if (stream == null) {
-throw new IOException("the class loader has no class file for " + type.getName());
+                throw new IOException("the class loader has no class file for " + type.getName());
             }
             byte[] bytes = stream.readNBytes(BYTES_MAX);
             return new ClassFile(bytes);
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-throw new IOException("the class file of " + type.getName() + " is truncated or has an unsupported format", e);
+            throw new IOException(
+                    "the class file of " + type.getName() + " is truncated or has an unsupported format", e);
         }
     }
 

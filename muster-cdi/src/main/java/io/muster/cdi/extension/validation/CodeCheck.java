@@ -64,7 +64,7 @@ final class CodeCheck {
                 problems.warning(
                         1415,
                         table.where(read),
-"could not be analyzed completely; the remaining code is not checked for state changes");
+                        "could not be analyzed completely; the remaining code is not checked for state changes");
             }
         }
     }

@@ -144,7 +144,8 @@ public final class DeploymentReader {
         Consistency level =
                 annotation.read().length == 0 ? fallback : annotation.read()[0];
         if (annotation.read().length > 1) {
-problems.error(1117, javaClass.getSimpleName(), "specifies several consistency levels for its reads. Specify one");
+            problems.error(
+                    1117, javaClass.getSimpleName(), "specifies several consistency levels for its reads. Specify one");
         }
         Map<ReplicatedBean.Signature, BeanMethod> methods =
                 new MethodReader(javaClass, table, codecs, keys, replicated, problems).read(level, check.exceptions());
@@ -185,7 +186,7 @@ problems.error(1117, javaClass.getSimpleName(), "specifies several consistency l
                                     + field.getJavaMember().getName(),
                             "injects " + other.javaClass().getSimpleName() + " of group " + other.group()
                                     + " into a bean of group " + bean.group()
-+ ": such calls are neither atomic nor deterministic. Call it from outside");
+                                    + ": such calls are neither atomic nor deterministic. Call it from outside");
                 }
             }
         }
@@ -197,9 +198,9 @@ problems.error(1117, javaClass.getSimpleName(), "specifies several consistency l
                 problems.error(
                         1005,
                         other.getJavaClass().getSimpleName(),
-"is a separate bean that extends the replicated class "
-+ type.getJavaClass().getSimpleName()
-+ ", so its state would be local. Annotate it with @Replicated or @Vetoed");
+                        "is a separate bean that extends the replicated class "
+                                + type.getJavaClass().getSimpleName()
+                                + ", so its state would be local. Annotate it with @Replicated or @Vetoed");
             }
         }
     }

@@ -61,7 +61,7 @@ public final class InjectionCheck {
                     bean.javaClass().getSimpleName() + "." + field.getName(),
                     "injects " + type.getSimpleName() + " of group " + other.group() + " into a bean of group "
                             + bean.group()
-+ ": such calls are neither atomic nor deterministic. Call it from outside");
+                            + ": such calls are neither atomic nor deterministic. Call it from outside");
         }
     }
 

@@ -150,7 +150,7 @@ final class MethodReader {
         checkFallback(method, where);
         Consistency own = level;
         if (read != null && read.value().length > 1) {
-problems.error(1117, where, "specifies " + read.value().length + " consistency levels. Specify one");
+            problems.error(1117, where, "specifies " + read.value().length + " consistency levels. Specify one");
         } else if (read != null && read.value().length == 1) {
             own = read.value()[0];
         }
@@ -161,7 +161,7 @@ problems.error(1117, where, "specifies " + read.value().length + " consistency l
         Type result = result(method);
         boolean sound = checkReturn(method, where, result);
         if (isVoid(result)) {
-problems.warning(1115, where, "is a read that returns nothing. If it changes state, make it a @Write");
+            problems.warning(1115, where, "is a read that returns nothing. If it changes state, make it a @Write");
         }
         Invoker invoker = invoker(method, where);
         return sound && invoker != null
@@ -206,7 +206,7 @@ problems.warning(1115, where, "is a read that returns nothing. If it changes sta
                             1018,
                             where,
                             "names a fallback method, which would run on this replica only. Use a FallbackHandler, or"
-+ " put @Fallback on the calling bean");
+                                    + " put @Fallback on the calling bean");
                 }
             } catch (ReflectiveOperationException otherAnnotation) {
                 // of the same name, without such a method
@@ -236,14 +236,14 @@ problems.warning(1115, where, "is a read that returns nothing. If it changes sta
                 problems.error(
                         1110,
                         where,
-"reads at level BOUNDED without a bound. Add maxStaleness = \"500ms\", or set the method's"
-+ " max-staleness key");
+                        "reads at level BOUNDED without a bound. Add maxStaleness = \"500ms\", or set the method's"
+                                + " max-staleness key");
             }
             return bound;
         }
         if (!text.isEmpty() && declared != Consistency.BOUNDED) {
             problems.error(
-1110, where, "sets maxStaleness but reads at level " + level + ". Remove it, or use BOUNDED");
+                    1110, where, "sets maxStaleness but reads at level " + level + ". Remove it, or use BOUNDED");
         }
         return null;
     }
@@ -274,7 +274,8 @@ problems.warning(1115, where, "is a read that returns nothing. If it changes sta
                     1108,
                     where,
                     "returns " + type.getSimpleName()
-+ ", which cannot be copied or sent to another node. Return the value, a List, or a CompletionStage");
+                            + ", which cannot be copied or sent to another node."
+                            + " Return the value, a List, or a CompletionStage");
             return false;
         }
         if (result instanceof Class<?> plain && isReplica(plain)) {
@@ -282,7 +283,7 @@ problems.warning(1115, where, "is a read that returns nothing. If it changes sta
                     1109,
                     where,
                     "returns the replicated bean " + plain.getSimpleName()
-+ ", whose plain instance must not escape. Return a value");
+                            + ", whose plain instance must not escape. Return a value");
             return false;
         }
         return isVoid(result) || encodable(result, plain(method) + ": result");

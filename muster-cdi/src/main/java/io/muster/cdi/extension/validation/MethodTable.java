@@ -96,7 +96,7 @@ public final class MethodTable {
                     problems.error(
                             1101,
                             where(method),
-"is a " + kind + " @Write, which cannot be intercepted. Make it a public instance method");
+                            "is a " + kind + " @Write, which cannot be intercepted. Make it a public instance method");
                 }
                 continue;
             }
@@ -155,7 +155,7 @@ public final class MethodTable {
                         1104,
                         where(method),
                         "is a @Write in the interface " + type.getSimpleName()
-+ " that the class does not override, so it is not intercepted. Override it with"
+                                + " that the class does not override, so it is not intercepted. Override it with"
                                 + " @Write");
             }
         }
@@ -194,7 +194,8 @@ public final class MethodTable {
             return;
         }
         if (write && !isPublic) {
-problems.warning(1116, where(method), "is a @Write that is not public. Make it public if other classes call it");
+            problems.warning(
+                    1116, where(method), "is a @Write that is not public. Make it public if other classes call it");
         }
         if (write) {
             writes.put(signature, method);

@@ -33,8 +33,8 @@ final class SnapshotMethodReader {
                     1111,
                     table.where(saves.isEmpty() ? loads.get(0) : saves.get(0)),
                     saves.isEmpty()
-? "is a @Restore, but no method is a @Snapshot. Add one that saves what this method reads"
-: "is a @Snapshot, but no method is a @Restore. Add one that reads what this method saves");
+                            ? "is a @Restore, but no method is a @Snapshot. Add one that saves what this method reads"
+                            : "is a @Snapshot, but no method is a @Restore. Add one that reads what this method saves");
             return null;
         }
         Invoker save = invoker(saves, table, Snapshot.class, SnapshotOut.class, problems);
@@ -69,16 +69,17 @@ final class SnapshotMethodReader {
         String name = "is a @" + annotation.getSimpleName();
         String wrong = null;
         if (methods.size() > 1) {
-wrong = ", and so is " + table.where(methods.get(1)) + ". Annotate only one, and let it call the other";
+            wrong = ", and so is " + table.where(methods.get(1)) + ". Annotate only one, and let it call the other";
         } else if (method.getParameterCount() != 1
                 || method.getParameterTypes()[0] != parameter
                 || method.getReturnType() != void.class
                 || Modifier.isStatic(method.getModifiers())) {
-wrong = " with the wrong signature. Declare void " + method.getName() + "(" + parameter.getSimpleName() + ")";
+            wrong = " with the wrong signature. Declare void " + method.getName() + "(" + parameter.getSimpleName()
+                    + ")";
         } else if (Modifier.isPublic(method.getModifiers())
                 || table.annotation(method, Write.class) != null
                 || table.annotation(method, Read.class) != null) {
-wrong = " that callers can reach, but only Muster may call it. Make it non-public, without @Write or @Read";
+            wrong = " that callers can reach, but only Muster may call it. Make it non-public, without @Write or @Read";
         }
         if (wrong == null) {
             try {

@@ -41,7 +41,9 @@ final class StateReader {
             }
         }
         twice.forEach(id -> problems.error(
-1208, id, "identifies two state fields in classes with the same simple name. Rename one of the fields"));
+                1208,
+                id,
+                "identifies two state fields in classes with the same simple name. Rename one of the fields"));
         Set<String> broken = new HashSet<>();
         for (CodecProblem problem : state.problems()) {
             broken.add(problem.path());
@@ -84,7 +86,7 @@ final class StateReader {
                 problems.error(
                         1207,
                         id,
-"is final and immutable, so it is not state, but each instance computes its own value. Make it"
+                        "is final and immutable, so it is not state, but each instance computes its own value. Make it"
                                 + " static final if it is a constant, or not final if it is state");
             }
         } catch (IOException e) {
