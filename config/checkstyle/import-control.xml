@@ -126,8 +126,12 @@
       <allow pkg="io.muster.node.(env|peer|call|snapshots)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="divergence">
+      <allow pkg="io.muster.node.(env|peer|divergence)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="state">
-      <allow pkg="io.muster.node.(env|call|snapshots|state)" regex="true"/>
+      <allow pkg="io.muster.node.(env|call|snapshots|divergence|state)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="membership">
@@ -139,7 +143,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="loop">
-      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|state|membership|write|loop)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|divergence|state|membership|write|loop)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="client">
@@ -147,7 +151,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="groups">
-      <allow pkg="io.muster.node.(env|peer|call|storage|state|membership|loop|client|groups)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|state|membership|loop|client|groups)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="bootstrap">

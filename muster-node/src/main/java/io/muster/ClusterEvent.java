@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * An event in a group, as observed by this node. Events are delivered in order, outside the event loop. A slow listener
- * delays other listeners but never the node.
+ * delays other listeners but never the node. Later releases may add events, so give a switch over them a default.
  */
 public sealed interface ClusterEvent {
     /** {@return the name of the group that the event belongs to} */
@@ -198,4 +198,23 @@ public sealed interface ClusterEvent {
      * @param node id of this node
      */
     record GroupDeleted(String group, long term, String node) implements ClusterEvent {}
+
+    /**
+     * The results or the state of this replica differ from those of other members.
+     *
+     * @param group name of the group
+     * @param term term of the last applied entry
+     * @param node id of this node
+     * @param index the first entry with a different result; if only the states differ, the index at which they were
+     *     compared
+     * @param method the write of that entry, or empty if it is unknown
+     * @param members ids of the members that differ from this node
+     */
+    record Diverged(String group, long term, String node, long index, String method, List<String> members)
+            implements ClusterEvent {
+        /** Copies the list. */
+        public Diverged {
+            members = List.copyOf(members);
+        }
+    }
 }

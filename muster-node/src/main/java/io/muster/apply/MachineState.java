@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for saving and restoring a state machine, chosen once when the machine is wrapped. */
@@ -26,6 +27,11 @@ sealed interface MachineState {
     void save(OutputStream out);
 
     void load(InputStream in);
+
+    /** Returns a canonical digest of the state, or 0 if only the state machine knows what its state is. */
+    default long digest() {
+        return 0;
+    }
 
     /** As {@link io.muster.spi.CommandHandler#freeze}. */
     default @Nullable StateWriter freeze() {
@@ -73,7 +79,7 @@ sealed interface MachineState {
             return new None(state.problems().get(0) + "; or override save and load");
         }
         try {
-            return new ByFields(state.of(machine));
+            return new ByFields(state.of(machine), () -> state.digest(machine));
         } catch (NotEncodableException e) {
             return new None(e.getMessage() + "; or override save and load");
         }
@@ -98,7 +104,17 @@ sealed interface MachineState {
     }
 
     /** The fields are the state, as for a replicated bean. */
-    record ByFields(LiveState state) implements MachineState {
+    record ByFields(LiveState state, LongSupplier fields) implements MachineState {
+        @Override
+        public long digest() {
+            try {
+                return fields.getAsLong();
+            } catch (NotEncodableException e) {
+                // A cycle, for example, is the same on every replica.
+                return e.path().hashCode();
+            }
+        }
+
         @Override
         public void save(OutputStream out) {
             Packer packer = new Packer(out);

@@ -43,6 +43,8 @@ public final class ReplicatedState {
     private long logMillis;
     private long fingerprint;
     private long duplicates;
+    private long resultHash;
+    private boolean ran;
     private @Nullable String halted;
 
     /**
@@ -174,6 +176,7 @@ public final class ReplicatedState {
                 entry.index() == applied + 1,
                 "S5",
                 () -> "entry " + entry.index() + " given to group " + group + " that has applied " + applied);
+        ran = false;
         Applied outcome;
         try {
             outcome = switch (entry.kind()) {
@@ -230,6 +233,7 @@ public final class ReplicatedState {
             return again(entry, byKey);
         }
         Stored result = run(entry, command);
+        ran = result.kind() == Applied.Kind.RESULT;
         sessions.keep(session, sequence, result);
         if (key != null) {
             keys.keep(key, hash, result, logMillis);
@@ -270,7 +274,8 @@ public final class ReplicatedState {
         sum = Fingerprint.then(sum, entry.kind().code());
         sum = Fingerprint.then(sum, Fingerprint.of(entry.payload().asBuffer()));
         sum = Fingerprint.then(sum, outcome.kind().code());
-        fingerprint = Fingerprint.then(sum, Fingerprint.of(outcome.result()));
+        resultHash = Fingerprint.of(outcome.result());
+        fingerprint = Fingerprint.then(sum, resultHash);
     }
 
     /**
@@ -335,5 +340,32 @@ public final class ReplicatedState {
      */
     public long keptBytes() {
         return sessions.bytes() + keys.bytes();
+    }
+
+    /**
+     * Returns a hash of the result of the last entry.
+     *
+     * @return 0 unless the entry ran a command; a repeated result may stem from another release
+     */
+    public long resultHash() {
+        return ran ? resultHash : 0;
+    }
+
+    /**
+     * Returns the name of the command that the last entry ran.
+     *
+     * @return empty if it ran none
+     */
+    public String lastCommand() {
+        return ran ? handler.lastCommand() : "";
+    }
+
+    /**
+     * Returns {@link #logTime()} without an allocation.
+     *
+     * @return milliseconds since the epoch
+     */
+    public long logMillis() {
+        return logMillis;
     }
 }

@@ -11,6 +11,7 @@ import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
+import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
@@ -43,6 +44,7 @@ public final class TypedStateMachine implements CommandHandler {
 
     private final FailureCodec failures;
     private final MachineState state;
+    private String lastCommand = "";
 
     private TypedStateMachine(
             StateMachine<Object, @Nullable Object> machine,
@@ -181,6 +183,7 @@ public final class TypedStateMachine implements CommandHandler {
         if (decoded == null) {
             return failed(new NullPointerException("null command"));
         }
+        lastCommand = decoded.getClass().getSimpleName();
         Object value;
         try {
             value = machine.apply(decoded, context);
@@ -251,5 +254,20 @@ public final class TypedStateMachine implements CommandHandler {
     @Override
     public String toString() {
         return machine.getClass().getName() + " of " + commands;
+    }
+
+    @Override
+    public long release() {
+        return ReleaseFingerprint.of(machine.getClass());
+    }
+
+    @Override
+    public String lastCommand() {
+        return lastCommand;
+    }
+
+    @Override
+    public long comparedDigest() {
+        return Fingerprint.then(machine.digest(), state.digest());
     }
 }

@@ -61,6 +61,7 @@ final class MetricsCollector {
         values.put("muster_snapshot_index" + label, status.snapshot());
         values.put("muster_raft_voters" + label, (long)
                 status.membership().electorate().voters().size());
+        values.put("muster_diverged" + label, unit.state().divergence() == null ? 0L : 1L);
         values.put("muster_sessions_active" + label, (long) unit.state().sessions());
         values.put("muster_commands_deduplicated_total" + label, unit.state().duplicates());
     }

@@ -180,7 +180,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         }
         unit.watches().look();
         PublishedStatus seen = unit.driver().snapshot();
-        if (health.room() == LogSpace.NONE) {
+        if (health.room() == LogSpace.NONE || unit.state().isDiverged()) {
             unit.driver().coordinator().placement().stepAside(seen.status());
         }
         unit.driver().quorum(parts.view().quorum(seen, now));

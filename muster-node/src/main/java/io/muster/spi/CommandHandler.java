@@ -167,4 +167,33 @@ public interface CommandHandler {
     default String describe(byte[] command) {
         return "a command of " + command.length + " bytes";
     }
+
+    /**
+     * Returns a fingerprint of the code of this handler. Muster compares results and digests only between replicas with
+     * the same fingerprint, so change it in a release that changes either.
+     *
+     * @return the fingerprint; 0 by default
+     */
+    default long release() {
+        return 0;
+    }
+
+    /**
+     * Returns the name of the command that {@link #apply} ran last, for the report of a divergence. Called after every
+     * command, so it must be cheap.
+     *
+     * @return such as {@code Ledger.add(int)}; empty by default
+     */
+    default String lastCommand() {
+        return "";
+    }
+
+    /**
+     * Returns the digest that replicas compare periodically. It may read the whole state.
+     *
+     * @return {@link #digest()} by default
+     */
+    default long comparedDigest() {
+        return digest();
+    }
 }

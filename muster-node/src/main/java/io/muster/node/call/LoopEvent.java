@@ -2,6 +2,7 @@ package io.muster.node.call;
 
 import io.muster.duty.Mailbox;
 import io.muster.raft.Entry;
+import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.util.List;
 
@@ -66,6 +67,18 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         public SnapshotFetched(int group, SnapshotMark mark) {
             super(group);
             this.mark = mark;
+        }
+    }
+
+    /** The divergence checks have a message for a peer. */
+    public static final class ToPeer extends LoopEvent {
+        public final long peer;
+        public final Payload payload;
+
+        public ToPeer(int group, long peer, Payload payload) {
+            super(group);
+            this.peer = peer;
+            this.payload = payload;
         }
     }
 }

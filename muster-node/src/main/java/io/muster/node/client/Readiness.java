@@ -61,6 +61,10 @@ public final class Readiness {
     @Nullable
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
         Reason reason = ofNode();
+        String divergence = state.divergence();
+        if (reason == null && divergence != null && state.isDiverged()) {
+            reason = Reason.of(divergence);
+        }
         if (reason == null) {
             reason = ofMembership(seen.status().membership(), quorum);
         }

@@ -158,11 +158,12 @@ public final class StatusView {
                 stuckest(now) / 1_000_000,
                 reason(seen, state, now),
                 node.failure(),
-                warning(seen, now));
+                warning(seen, state, now));
     }
 
-    private @Nullable String warning(PublishedStatus seen, long now) {
-        String warning = node.warning();
+    private @Nullable String warning(PublishedStatus seen, GroupStateMachine state, long now) {
+        String divergence = state.divergence();
+        String warning = divergence == null ? node.warning() : divergence;
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
                 ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"
                 : warning;

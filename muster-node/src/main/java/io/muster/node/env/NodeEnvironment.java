@@ -175,4 +175,13 @@ public interface NodeEnvironment {
     default @Nullable StepObserver observer() {
         return null;
     }
+
+    /**
+     * Whether replicas exchange hashes to detect divergence.
+     *
+     * @return false where an outside observer compares the replicas after every entry
+     */
+    default boolean comparesReplicas() {
+        return true;
+    }
 }

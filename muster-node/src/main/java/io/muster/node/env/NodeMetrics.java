@@ -18,6 +18,8 @@ public final class NodeMetrics {
     private final EnumMap<Consistency, LongAdder> reads = new EnumMap<>(Consistency.class);
     private final LongAdder leaseFallbacks = new LongAdder();
     private final LongAdder readFailures = new LongAdder();
+    private final LongAdder divergences = new LongAdder();
+    private final LongAdder divergenceRepairs = new LongAdder();
     private final LongAdder elections = new LongAdder();
     private final LongAdder leaderChanges = new LongAdder();
     private final LongAdder batches = new LongAdder();
@@ -54,6 +56,14 @@ public final class NodeMetrics {
 
     public void readFailed() {
         readFailures.increment();
+    }
+
+    public void diverged() {
+        divergences.increment();
+    }
+
+    public void divergenceRepaired() {
+        divergenceRepairs.increment();
     }
 
     public void election() {
@@ -105,6 +115,8 @@ public final class NodeMetrics {
                 "muster_read_total{consistency=\"" + level.name().toLowerCase(Locale.ROOT) + "\"}", count.sum()));
         values.put("muster_read_lease_fallback_total", leaseFallbacks.sum());
         values.put("muster_read_failures_total", readFailures.sum());
+        values.put("muster_divergences_total", divergences.sum());
+        values.put("muster_divergence_repairs_total", divergenceRepairs.sum());
         values.put("muster_raft_elections_total", elections.sum());
         values.put("muster_raft_leader_changes_total", leaderChanges.sum());
         values.put("muster_apply_batches_total", batches.sum());

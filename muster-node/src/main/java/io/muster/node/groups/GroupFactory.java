@@ -6,12 +6,14 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.LoopEvent;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.client.GroupHandle;
 import io.muster.node.client.GroupReads;
 import io.muster.node.client.RunningGroupView;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
@@ -80,6 +82,15 @@ public record GroupFactory(
         boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state = stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler);
+        if (!stateless && environment.comparesReplicas()) {
+            state.compareWithPeers(new DivergenceContext(
+                    name,
+                    config(),
+                    (peer, payload) -> loop.events().offer(new LoopEvent.ToPeer(id, peer, payload)),
+                    events,
+                    node.metrics(),
+                    environment::nanoTime));
+        }
         GroupContext groupContext = new GroupContext(
                 id,
                 name,

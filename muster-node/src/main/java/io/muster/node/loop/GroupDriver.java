@@ -11,6 +11,7 @@ import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Request;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
+import io.muster.node.divergence.PeerMessage;
 import io.muster.node.env.StepObserver;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.IdentityFence;
@@ -29,6 +30,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Input;
 import io.muster.raft.Message;
+import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.raft.Replica;
 import io.muster.raft.Role;
@@ -249,7 +251,14 @@ public final class GroupDriver {
     void callsConnected(long peer) {
         begin();
         calls.callsConnected(peer, now);
+        toChecks(peer, null);
         outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
+    }
+
+    private void toChecks(long peer, @Nullable Payload payload) {
+        if (groupContext.state().isCompared()) {
+            outlets.applier(id()).offer(new ApplyTask.FromPeer(id(), groupContext.state(), peer, payload));
+        }
     }
 
     void callsDisconnected(long peer) {
@@ -277,6 +286,12 @@ public final class GroupDriver {
             case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
             case LoopEvent.SnapshotTaken taken -> step(new Input.SnapshotTaken(taken.mark, taken.retain));
             case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
+            case LoopEvent.ToPeer message ->
+                groupContext
+                        .node()
+                        .send(
+                                message.peer,
+                                new Call.Reply(id(), PeerMessage.TOKEN, Call.Reply.APPLIED, 0, message.payload));
             case LoopEvent.Applied applied -> {
                 step(new Input.Applied(applied.index));
                 reads.applied(applied.index);
@@ -299,14 +314,18 @@ public final class GroupDriver {
         begin();
         switch (call) {
             case Call.Reply reply -> {
-                if (!coordinator.reply(reply)) {
+                if (reply.token() == PeerMessage.TOKEN) {
+                    toChecks(peer, reply.payload());
+                } else if (!coordinator.reply(reply)) {
                     calls.reply(reply, now);
                 }
             }
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
             case Call.SnapshotAsk ask -> {
                 // a leader has other things to do, and is asked by name if nobody else has one
-                if (groupContext.state().none() || (ask.seeks() && leadership.leads())) {
+                if (groupContext.state().none()
+                        || groupContext.state().isDiverged()
+                        || (ask.seeks() && leadership.leads())) {
                     groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
                 } else {
                     outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));

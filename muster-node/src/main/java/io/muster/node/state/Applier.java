@@ -47,6 +47,7 @@ public final class Applier implements Duty {
     private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
     private final SnapshotStore store;
     private final SnapshotScheduler snapshots;
+    private final DivergenceChecks checks;
     private final ApplyProgress applyProgress;
     private final Consumer<ApplyTask> onTask = this::carryOut;
     private boolean begun;
@@ -71,6 +72,7 @@ public final class Applier implements Duty {
             ApplyProgress applyProgress) {
         this.store = store;
         this.snapshots = snapshots;
+        this.checks = new DivergenceChecks(snapshots);
         this.applyProgress = applyProgress;
         this.loop = loop;
         this.metrics = metrics;
@@ -98,16 +100,21 @@ public final class Applier implements Duty {
         }
         now = nowNanos;
         tasks.drain(onTask);
+        checks.maybeTick(nowNanos);
         snapshotWaits = snapshots.look(nowNanos);
         return 0;
     }
 
     private void carryOut(ApplyTask task) {
+        checks.accept(task);
         switch (task) {
             case ApplyTask.Entries entries -> {
                 if (apply(entries)) {
                     snapshots.applied(entries, now);
                 }
+            }
+            case ApplyTask.FromPeer message -> {
+                // Delivered above.
             }
             case ApplyTask.Restore restore -> restore(restore);
             case ApplyTask.Forget gone -> snapshots.forget(gone.group);
@@ -199,6 +206,7 @@ public final class Applier implements Duty {
 
     @Override
     public void idle(long nowNanos) {
-        bell.park(tasks, snapshotWaits ? COURIER_NANOS : Math.min(WAIT_NANOS, snapshots.intervalNanos()));
+        long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
+        bell.park(tasks, snapshotWaits ? COURIER_NANOS : Math.min(longest, snapshots.intervalNanos()));
     }
 }

@@ -3,6 +3,7 @@ package io.muster.node.state;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Waiter;
 import io.muster.raft.Entry;
+import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,18 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         public Restore(int group, GroupStateMachine state, SnapshotMark mark) {
             super(group, state);
             this.mark = mark;
+        }
+    }
+
+    /** A message for the divergence checks; without a payload, the news that the peer has connected. */
+    public static final class FromPeer extends ApplyTask {
+        final long peer;
+        final @Nullable Payload payload;
+
+        public FromPeer(int group, GroupStateMachine state, long peer, @Nullable Payload payload) {
+            super(group, state);
+            this.peer = peer;
+            this.payload = payload;
         }
     }
 }

@@ -2,14 +2,20 @@ package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CallInterruptedException;
+import io.muster.ClusterStatus.Phase;
+import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.node.divergence.ComparedState;
+import io.muster.node.divergence.DivergenceContext;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
+import io.muster.raft.Invariant;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
@@ -19,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -29,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The applier holds the lock exclusively and readers share it, so a bean may use a plain {@code HashMap}.
  */
-public sealed class GroupStateMachine permits WitnessState {
+public sealed class GroupStateMachine implements ComparedState permits WitnessState {
     private static final int TURN_ENTRIES = 1024;
 
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -41,6 +48,7 @@ public sealed class GroupStateMachine permits WitnessState {
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long leapt;
+    private @Nullable DivergenceDetector detector;
     // why the state is of no use any more: an apply or a restore that has failed has left it half done
     private @Nullable String spoilt;
     private volatile long applied;
@@ -78,6 +86,7 @@ public sealed class GroupStateMachine permits WitnessState {
     }
 
     /** Whose state it is; only what any thread may ask. */
+    @Override
     public CommandHandler handler() {
         return handler;
     }
@@ -105,6 +114,9 @@ public sealed class GroupStateMachine permits WitnessState {
                     results[i] = state.apply(entry);
                     last = entry.id();
                     members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
+                    if (detector != null) {
+                        detector.onApplied(entry, state.resultHash(), state.lastCommand(), state.logMillis());
+                    }
                 }
                 publish();
             } catch (RuntimeException | Error e) {
@@ -125,6 +137,7 @@ public sealed class GroupStateMachine permits WitnessState {
     }
 
     /** Who the members are as of the entry that was applied last. Applier only. */
+    @Override
     public Payload members() {
         return members;
     }
@@ -147,7 +160,8 @@ public sealed class GroupStateMachine permits WitnessState {
     }
 
     /** Writes the state. Applier only: nothing is applied meanwhile, and readers go on. */
-    void save(OutputStream out) throws IOException {
+    @Override
+    public void save(OutputStream out) throws IOException {
         state.save(out);
     }
 
@@ -169,6 +183,9 @@ public sealed class GroupStateMachine permits WitnessState {
             state = restored;
             last = mark.last();
             members = mark.members();
+            if (detector != null) {
+                detector.onRestored(state.logMillis());
+            }
             publish();
         } catch (IOException | RuntimeException | Error e) {
             spoilt = e.toString();
@@ -215,6 +232,9 @@ public sealed class GroupStateMachine permits WitnessState {
         try {
             if (spoilt != null) {
                 throw new ApplyHaltedException(applied + 1, spoilt, null);
+            }
+            if (isDiverged()) {
+                throw new NotReadyException(Phase.RECOVERING, String.valueOf(divergence()), null);
             }
             return query.get();
         } finally {
@@ -267,6 +287,57 @@ public sealed class GroupStateMachine permits WitnessState {
             return fresh;
         } finally {
             lock.readLock().unlock();
+        }
+    }
+
+    /** Turns on the comparison with other replicas; before the first entry. */
+    public void compareWithPeers(DivergenceContext context) {
+        detector = new DivergenceDetector(context, this);
+    }
+
+    public @Nullable DivergenceDetector detector() {
+        return detector;
+    }
+
+    /** Whether this replica is compared with its peers. */
+    public boolean isCompared() {
+        return detector != null;
+    }
+
+    /** Whether this state differs from the majority's and awaits its repair. */
+    public boolean isDiverged() {
+        return detector != null && detector.isQuarantined();
+    }
+
+    /** Describes how this replica differs from its peers, or returns null if it does not. */
+    public @Nullable String divergence() {
+        return detector == null ? null : detector.difference();
+    }
+
+    @Override
+    public long lastIndex() {
+        return last.index();
+    }
+
+    @Override
+    public void reinstall(InputStream snapshot, List<Entry> later) throws IOException {
+        lock.writeLock().lock();
+        try {
+            ReplicatedState repaired = load(mark(), snapshot);
+            later.forEach(repaired::apply);
+            Invariant.check(
+                    repaired.applied() == last.index(),
+                    "S5",
+                    () -> "the repair of group " + group + " ended at " + repaired.applied() + ", not at " + last);
+            state = repaired;
+            digest = new Digest(state.applied(), state.digest());
+            Objects.requireNonNull(detector).onRestored(state.logMillis());
+            publish();
+        } catch (IOException | RuntimeException | Error e) {
+            spoilt = e.toString();
+            throw e;
+        } finally {
+            lock.writeLock().unlock();
         }
     }
 }

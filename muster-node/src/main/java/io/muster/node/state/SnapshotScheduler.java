@@ -51,6 +51,7 @@ public final class SnapshotScheduler {
         private long entries;
         private long bytes;
         private long since;
+        private boolean forced;
         /** What the log of all groups had written then. */
         private long logged;
 
@@ -63,6 +64,7 @@ public final class SnapshotScheduler {
         private void begin(long now, long written) {
             entries = 0;
             bytes = 0;
+            forced = false;
             since = now;
             progress.endedAt = now;
             logged = written;
@@ -139,7 +141,18 @@ public final class SnapshotScheduler {
         }
     }
 
+    /** A repair has replaced the state, so a stored snapshot may be wrong: the next one is due as soon as possible. */
+    void force(int group) {
+        Due due = groups.get(group);
+        if (due != null) {
+            due.forced = true;
+        }
+    }
+
     private boolean large(Due due) {
+        if (due.forced && due.entries > 0) {
+            return true;
+        }
         boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
         return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
     }
@@ -209,7 +222,7 @@ public final class SnapshotScheduler {
     private void take(int group, Due due, long now) {
         due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
         due.begin(now, logged.getAsLong());
-        if (due.state.unsavable() != null) {
+        if (due.state.unsavable() != null || due.state.isDiverged()) {
             return;
         }
         SnapshotMark mark = due.state.mark();

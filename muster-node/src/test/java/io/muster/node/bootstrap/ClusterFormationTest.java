@@ -68,7 +68,7 @@ class ClusterFormationTest extends WithCluster {
     void discoveryWithoutANumberOfFoundersSaysWhatIsMissing() {
         cluster = Cluster.of(directory, 1).with("muster.discovery.file", "/nowhere/peers");
         Cluster.Member node = cluster.start(0);
-        Await.until("it says so", () -> node.reason().contains("MUSTER-1506 nobody"));
+        Await.until("it says so", () -> node.reason().contains("MUSTER-1506 no node"));
     }
 
     @Test

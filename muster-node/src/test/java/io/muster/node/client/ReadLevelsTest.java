@@ -137,6 +137,6 @@ class ReadLevelsTest extends WithCluster {
         client.saw(new SessionToken(new UUID(1, 2), Cluster.GROUP, 1));
         SessionTokenException refused =
                 assertThrows(SessionTokenException.class, () -> group(leader).in(client));
-        assertTrue(refused.getMessage().contains("of cluster 00000000-0000-0001-0000-000000000002"));
+        assertTrue(refused.getMessage().contains("to cluster 00000000-0000-0001-0000-000000000002"));
     }
 }

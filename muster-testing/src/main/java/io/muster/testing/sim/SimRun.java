@@ -315,4 +315,10 @@ final class SimRun implements NodeEnvironment, StepObserver {
                 ? Math.max(node.slowness().pausedUntil(), node.slowness().stalledUntil())
                 : node.slowness().pausedUntil();
     }
+
+    /** The simulator compares all replicas itself, and fails the test at the first difference. */
+    @Override
+    public boolean comparesReplicas() {
+        return Boolean.getBoolean("muster.sim.divergence");
+    }
 }

@@ -7,6 +7,7 @@ import io.muster.codec.Frozen;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
+import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.Unpacker;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -45,6 +46,7 @@ public final class BeanStateMachine implements CommandHandler {
 
     private final Object node;
     private final CommandTable table;
+    private String lastCommand = "";
     private final List<ReplicatedBean<?>> beans;
     private final ReplicaInstances plain;
     /** By name of the bean. */
@@ -69,6 +71,7 @@ public final class BeanStateMachine implements CommandHandler {
         lastTime = context.time();
         CommandTable.Call call = table.decode(command, context.index());
         applied.putIfAbsent(call.command().number(), call.command().name());
+        lastCommand = call.command().name();
         WriteMethod method = call.command().method();
         @Nullable Object[] arguments = call.arguments();
         if (method.takesContext()) {
@@ -218,5 +221,19 @@ public final class BeanStateMachine implements CommandHandler {
             // A cycle, say. It is there on every replica alike, and no reason to stop one.
             return e.path().hashCode();
         }
+    }
+
+    @Override
+    public long release() {
+        long sum = 0;
+        for (ReplicatedBean<?> bean : beans) {
+            sum = 31 * sum + ReleaseFingerprint.of(bean.javaClass());
+        }
+        return sum;
+    }
+
+    @Override
+    public String lastCommand() {
+        return lastCommand;
     }
 }

@@ -1,0 +1,36 @@
+package io.muster.node.divergence;
+
+import io.muster.raft.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hashes of one replica at one log index.
+ *
+ * @param index the last entry that the hashes cover
+ * @param from the index after which the hash of results starts; hashes with different starts are not comparable
+ * @param results rolling hash of the results after {@code from}
+ * @param state digest of the state, null if the replica skipped it to save time
+ * @param trail two bytes of the rolling hash for each entry after {@code from}; null unless a difference was seen
+ */
+record Checkpoint(
+        long index,
+        long from,
+        long results,
+        @Nullable Long state,
+        @Nullable Payload trail) {
+    boolean resultsDiffer(Checkpoint other) {
+        return from == other.from && results != other.results;
+    }
+
+    boolean stateDiffers(Checkpoint other) {
+        return state != null && other.state != null && !state.equals(other.state);
+    }
+
+    boolean stateAgrees(Checkpoint other) {
+        return state != null && state.equals(other.state);
+    }
+
+    Checkpoint withTrail(Payload hashes) {
+        return new Checkpoint(index, from, results, state, hashes);
+    }
+}

@@ -1,0 +1,137 @@
+package io.muster.node.divergence;
+
+import io.muster.node.env.NodeLogger;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the checkpoints of one replica and keeps the latest ones.
+ *
+ * <p>The log decides where a checkpoint falls, so all replicas choose the same indexes without communication: at the
+ * first entry of each second of log time, and at fixed multiples of the index. A replica with an expensive digest
+ * includes it only at multiples of a power of two seconds, which replicas with a cheaper one choose too.
+ */
+final class CheckpointHistory {
+    static final int KEPT = 16;
+
+    /** Digests may take one part in this many of an applier's time. */
+    private static final int COST_RATIO = 50;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    /** A checkpoint of this replica, with the peers that were sent its trail. */
+    record Own(Checkpoint checkpoint, ResultTrail trail, Set<Long> explainedTo) {}
+
+    private final DivergenceContext context;
+    private final ComparedState state;
+    private final TreeMap<Long, Own> kept = new TreeMap<>();
+    private ResultTrail trail = new ResultTrail(0);
+    private long second;
+    private long digestedAt;
+    private long lastCost;
+    private long cost;
+    private int sharers = 1;
+
+    CheckpointHistory(DivergenceContext context, ComparedState state) {
+        this.context = context;
+        this.state = state;
+        this.digestedAt = context.now();
+    }
+
+    /** Forgets everything, because the state was replaced. */
+    void restart(long logMillis) {
+        kept.clear();
+        trail = new ResultTrail(state.lastIndex());
+        second = logMillis / 1_000;
+    }
+
+    /** Sets how many groups share the applier's time for digests. */
+    void sharedBy(int groups) {
+        sharers = groups;
+    }
+
+    /**
+     * Records an applied entry and returns the checkpoint that falls on it, if any.
+     *
+     * @param compared whether there is a peer to compare with
+     */
+    @Nullable
+    Own add(long resultHash, String method, long logMillis, boolean compared) {
+        trail.add(resultHash, method);
+        long before = second;
+        second = logMillis / 1_000;
+        if (second == before && state.lastIndex() % ResultTrail.ENTRIES_MAX != 0) {
+            return null;
+        }
+        int level = Long.SIZE - Long.numberOfLeadingZeros(pauseNanos() / SECOND_NANOS);
+        // A replay passes through log time much faster than the clock.
+        boolean digest = second >> level != before >> level && context.now() - digestedAt >= pauseNanos() / 2;
+        Own own = compared ? take(digest) : null;
+        trail = new ResultTrail(state.lastIndex());
+        return own;
+    }
+
+    /** Takes a checkpoint of a state that gets no writes; returns null if it is too early or nothing has changed. */
+    @Nullable
+    Own takeIdle() {
+        if (context.now() - digestedAt < Math.max(SECOND_NANOS, pauseNanos())) {
+            return null;
+        }
+        Own last = latest();
+        if (last == null || last.checkpoint.index() != state.lastIndex()) {
+            return take(true);
+        }
+        Checkpoint old = last.checkpoint;
+        Checkpoint fresh = new Checkpoint(old.index(), old.from(), old.results(), digest(), null);
+        return fresh.equals(old) ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
+    }
+
+    @Nullable
+    Own at(long index) {
+        return kept.get(index);
+    }
+
+    @Nullable
+    Own latest() {
+        return kept.isEmpty() ? null : kept.lastEntry().getValue();
+    }
+
+    private long pauseNanos() {
+        return cost * COST_RATIO * sharers;
+    }
+
+    private Own take(boolean digest) {
+        return keep(new Own(trail.checkpoint(digest ? digest() : null), trail, new HashSet<>()));
+    }
+
+    private Own keep(Own own) {
+        kept.put(own.checkpoint.index(), own);
+        if (kept.size() > KEPT) {
+            kept.pollFirstEntry();
+        }
+        return own;
+    }
+
+    private @Nullable Long digest() {
+        long began = context.now();
+        try {
+            return state.handler().comparedDigest();
+        } catch (RuntimeException e) {
+            LOG.log(
+                    Level.WARNING,
+                    () -> "the digest of group " + context.group() + " failed; only results are compared",
+                    e);
+            return null;
+        } finally {
+            digestedAt = context.now();
+            // One slow run may be due to class loading or a pause of the process.
+            cost = Math.min(lastCost, digestedAt - began);
+            lastCost = digestedAt - began;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.muster.node.divergence;
+
+import io.muster.MusterConfig;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeMetrics;
+import io.muster.raft.Payload;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * What the divergence checks of one group need from their node.
+ *
+ * @param group name of the group
+ * @param sender sends a message to a peer; the message may be lost
+ * @param nanoTime the monotonic clock
+ */
+public record DivergenceContext(
+        String group,
+        MusterConfig config,
+        BiConsumer<Long, Payload> sender,
+        EventHub events,
+        NodeMetrics metrics,
+        LongSupplier nanoTime) {
+    private static final int CHUNK_BYTES_MAX = 256 << 10;
+    private static final long TRANSFER_BYTES_MAX = 1 << 30;
+
+    void send(long peer, PeerMessage message) {
+        sender.accept(peer, message.encode());
+    }
+
+    long now() {
+        return nanoTime.getAsLong();
+    }
+
+    int chunkBytes() {
+        return Math.min(CHUNK_BYTES_MAX, config.limits().frameSize() / 2);
+    }
+
+    /** Both sides of a repair hold the encoded state in memory. */
+    static long transferBytesMax() {
+        return Math.min(TRANSFER_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
+    }
+}

@@ -1,0 +1,295 @@
+package io.muster.node.divergence;
+
+import io.muster.ClusterEvent;
+import io.muster.MusterConfig;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.MemberInfo;
+import io.muster.raft.Entry;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.quorum.VoterSet;
+import io.muster.wire.NodeKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the checkpoints of one replica with those of its peers, reports differences, and repairs the replica if a
+ * majority of the voters agrees against it.
+ *
+ * <p>Each replica sends its checkpoints to all members and judges for itself. Replicas that run different releases of
+ * the application are not compared, because an added field changes the digest.
+ */
+@ConfinedTo("apply")
+public final class DivergenceDetector {
+    static final String CODE = "MUSTER-0608";
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    private final DivergenceContext context;
+    private final ComparedState state;
+    private final long self;
+    private final long release;
+    private final CheckpointHistory history;
+    private final StateDonor donor;
+
+    private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
+    private Payload encodedMembers = Payload.EMPTY;
+    private Membership members = Membership.NONE;
+    private @Nullable StateRepair repair;
+    private long lastTicked;
+    private long differsAt;
+    private long term;
+    private volatile @Nullable String difference;
+    private volatile boolean quarantined;
+
+    public DivergenceDetector(DivergenceContext context, ComparedState state) {
+        this.context = context;
+        this.state = state;
+        this.self = NodeKey.of(context.config().node().id());
+        this.release = state.handler().release();
+        this.history = new CheckpointHistory(context, state);
+        this.donor = new StateDonor(context, state);
+    }
+
+    /** Describes the current difference, or returns null if there is none; on any thread. */
+    public @Nullable String difference() {
+        return difference;
+    }
+
+    /** Whether this replica is in the minority and must serve no reads; on any thread. */
+    public boolean isQuarantined() {
+        return quarantined;
+    }
+
+    /** Records an entry right after it was applied. The hash is 0 unless the entry ran a command. */
+    public void onApplied(Entry entry, long resultHash, String method, long logMillis) {
+        term = entry.term();
+        if (repair != null) {
+            repair.onApplied(entry);
+        } else {
+            publish(history.add(resultHash, method, logMillis, hasPeers()));
+        }
+    }
+
+    /** Starts over, because a snapshot has replaced the state. */
+    public void onRestored(long logMillis) {
+        history.restart(logMillis);
+        repair = null;
+        quarantined = false;
+        difference = null;
+    }
+
+    /** Repeats the latest checkpoint for a peer that may have missed it. */
+    public void onConnected(long peer) {
+        CheckpointHistory.Own latest = history.latest();
+        if (latest != null && repair == null) {
+            context.send(peer, new PeerMessage.Report(release, latest.checkpoint()));
+        }
+    }
+
+    /** Handles a {@link PeerMessage}. Returns whether it completed a repair. */
+    public boolean onMessage(long peer, Payload payload) {
+        StateRepair running = repair;
+        switch (PeerMessage.decode(payload)) {
+            case PeerMessage.Report report -> onReport(peer, report);
+            case PeerMessage.Ask ask -> {
+                if (running == null && members().member(peer) != null) {
+                    donor.onAsk(peer, ask);
+                }
+            }
+            case PeerMessage.Chunk chunk -> {
+                if (running != null) {
+                    running.onChunk(peer, chunk);
+                    return advance(running);
+                }
+            }
+            case null -> LOG.log(Level.DEBUG, "ignored an unknown divergence message");
+        }
+        return false;
+    }
+
+    /**
+     * Called about once a second. Returns whether it completed a repair.
+     *
+     * @param groups how many groups share this applier
+     */
+    public boolean tick(int groups) {
+        history.sharedBy(groups);
+        donor.tick(context.now());
+        if (repair != null) {
+            return advance(repair);
+        }
+        if (lastTicked == state.lastIndex() && hasPeers()) {
+            publish(history.takeIdle());
+        }
+        lastTicked = state.lastIndex();
+        return false;
+    }
+
+    private boolean advance(StateRepair running) {
+        boolean done = running.advance();
+        if (done) {
+            context.metrics().divergenceRepaired();
+            LOG.log(Level.INFO, () -> "group " + context.group() + " has reinstalled the state of the majority");
+        }
+        return done;
+    }
+
+    private boolean hasPeers() {
+        return members().members().size() > 1;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Asked for every entry; only a new configuration brings a new payload.
+    private Membership members() {
+        if (state.members() != encodedMembers) {
+            encodedMembers = state.members();
+            members = Membership.decode(encodedMembers);
+            reports.keySet().removeIf(peer -> members.member(peer) == null);
+        }
+        return members;
+    }
+
+    private void publish(CheckpointHistory.@Nullable Own own) {
+        if (own == null) {
+            return;
+        }
+        for (Membership.Member member : members().members()) {
+            if (member.key() != self) {
+                context.send(member.key(), new PeerMessage.Report(release, own.checkpoint()));
+            }
+        }
+        compare(own);
+    }
+
+    private void onReport(long peer, PeerMessage.Report report) {
+        if (report.release() != release) {
+            reports.remove(peer);
+            return;
+        }
+        if (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer)) {
+            return;
+        }
+        TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
+        latest.put(report.checkpoint().index(), report.checkpoint());
+        if (latest.size() > CheckpointHistory.KEPT) {
+            latest.pollFirstEntry();
+        }
+        CheckpointHistory.Own own = history.at(report.checkpoint().index());
+        if (own != null && repair == null) {
+            compare(own);
+        }
+    }
+
+    private void compare(CheckpointHistory.Own own) {
+        Checkpoint mine = own.checkpoint();
+        Map<Long, Checkpoint> differing = new TreeMap<>();
+        int agreeing = 0;
+        for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
+            Checkpoint theirs = each.getValue().get(mine.index());
+            if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
+                explain(own, each.getKey());
+                // The peer sees the same difference and sends its trail, which names the first differing entry.
+                if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
+                    differing.put(each.getKey(), theirs);
+                }
+            } else if (theirs != null && mine.stateAgrees(theirs)) {
+                agreeing++;
+            }
+        }
+        if (!differing.isEmpty()) {
+            onDifference(own, differing);
+        } else if (agreeing == reports.size() && mine.index() >= differsAt) {
+            difference = null;
+        }
+    }
+
+    private void explain(CheckpointHistory.Own own, long peer) {
+        if (own.explainedTo().add(peer)) {
+            Payload trail = own.trail().encode(own.checkpoint().index());
+            Checkpoint detailed =
+                    own.checkpoint().withTrail(trail.size() > context.chunkBytes() ? Payload.EMPTY : trail);
+            context.send(peer, new PeerMessage.Report(release, detailed));
+        }
+    }
+
+    private void onDifference(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {
+        differsAt = Math.max(differsAt, own.checkpoint().index());
+        if (difference == null) {
+            report(own, differing);
+        }
+        List<Long> majority = majority(own.checkpoint(), differing);
+        boolean repairs = context.config().health().divergence() == MusterConfig.Divergence.REPAIR;
+        if (repairs && !majority.isEmpty() && state.handler().unsavable() == null) {
+            LOG.log(
+                    Level.ERROR,
+                    () -> CODE + " group " + context.group() + " serves no reads on this node until it has reinstalled"
+                            + " the state of the majority " + names(majority));
+            quarantined = true;
+            repair = new StateRepair(context, state, majority);
+            repair.start();
+        }
+    }
+
+    /** Returns a majority of the voters that agree with each other and differ from this replica; empty if none does. */
+    private List<Long> majority(Checkpoint mine, Map<Long, Checkpoint> differing) {
+        VoterSet voters = members().electorate().voters();
+        for (Checkpoint candidate : differing.values()) {
+            List<Long> agreeing = differing.entrySet().stream()
+                    .filter(each -> voters.contains(each.getKey()) && agreeAgainst(mine, candidate, each.getValue()))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (agreeing.size() >= voters.majority()) {
+                return agreeing;
+            }
+        }
+        return List.of();
+    }
+
+    private static boolean agreeAgainst(Checkpoint mine, Checkpoint one, Checkpoint other) {
+        if (one.resultsDiffer(other) || one.stateDiffers(other)) {
+            return false;
+        }
+        return (mine.resultsDiffer(one) && one.from() == other.from())
+                || (mine.stateDiffers(one) && one.stateAgrees(other));
+    }
+
+    private void report(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {
+        Checkpoint mine = own.checkpoint();
+        long index = mine.index();
+        boolean exact = false;
+        for (Checkpoint theirs : differing.values()) {
+            Payload trail = theirs.trail();
+            if (trail != null && trail.size() > 0 && mine.resultsDiffer(theirs)) {
+                index = Math.min(index, own.trail().firstDifference(trail, mine.index()));
+                exact = true;
+            }
+        }
+        String method = own.trail().method(index);
+        List<String> peers = names(differing.keySet());
+        String text = CODE + " group " + context.group() + " has diverged from " + peers + ": "
+                + (exact ? "the first different result is at index " : "the replicas differ at or before index ")
+                + index
+                + (method.isEmpty() ? "" : ", method " + method)
+                + ". Make the writes deterministic, and change state only in writes";
+        difference = text;
+        LOG.log(Level.ERROR, text);
+        context.metrics().diverged();
+        context.events()
+                .publish(new ClusterEvent.Diverged(
+                        context.group(), term, context.config().node().id(), index, method, peers));
+    }
+
+    private List<String> names(Collection<Long> keys) {
+        return keys.stream()
+                .map(members()::member)
+                .map(member -> member == null ? "?" : MemberInfo.of(member).id())
+                .sorted()
+                .toList();
+    }
+}

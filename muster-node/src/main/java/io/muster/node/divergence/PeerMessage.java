@@ -1,0 +1,96 @@
+package io.muster.node.divergence;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.raft.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message between the divergence checks of two replicas.
+ *
+ * <p>It is a MessagePack array that starts with its kind. It travels as a reply with {@link #TOKEN}, which no call
+ * uses, so a release without these checks ignores it.
+ */
+public sealed interface PeerMessage {
+    /** The token of the replies that carry these messages. */
+    long TOKEN = Long.MIN_VALUE;
+
+    /** The hashes of the sender, which runs the given release of the application. */
+    record Report(long release, Checkpoint checkpoint) implements PeerMessage {}
+
+    /** Asks for a chunk of the receiver's state as of the given index or later. Offset 0 starts a transfer. */
+    record Ask(long transfer, long least, int offset) implements PeerMessage {}
+
+    /** A chunk of the state at an index. */
+    record Chunk(long transfer, long index, int total, int offset, Payload bytes) implements PeerMessage {}
+
+    default Payload encode() {
+        Packer out = new Packer(64);
+        switch (this) {
+            case Report(long release, Checkpoint each) -> {
+                Long state = each.state();
+                Payload trail = each.trail();
+                write(
+                        out,
+                        1,
+                        release,
+                        each.index(),
+                        each.from(),
+                        each.results(),
+                        state == null ? 0 : 1,
+                        state == null ? 0 : state,
+                        trail == null ? 0 : 1);
+                out.binary(trail == null ? new byte[0] : trail.toArray());
+            }
+            case Ask ask -> {
+                write(out, 2, ask.transfer, ask.least, ask.offset);
+                out.binary(new byte[0]);
+            }
+            case Chunk chunk -> {
+                write(out, 3, chunk.transfer, chunk.index, chunk.total, chunk.offset);
+                out.binary(chunk.bytes.toArray());
+            }
+        }
+        out.end();
+        return Payload.wrap(out.toByteArray());
+    }
+
+    private static void write(Packer out, long... numbers) {
+        out.array(numbers.length + 1);
+        for (long number : numbers) {
+            out.integer(number);
+        }
+    }
+
+    /** Returns the message, or null if the bytes are malformed or of a kind that this release does not know. */
+    static @Nullable PeerMessage decode(Payload payload) {
+        try {
+            Unpacker in = new Unpacker(payload.toArray());
+            in.array();
+            return switch (in.integer(0, Integer.MAX_VALUE)) {
+                case 1 -> new Report(in.integer(), checkpoint(in));
+                case 2 -> new Ask(in.integer(), in.integer(), size(in));
+                case 3 -> new Chunk(in.integer(), in.integer(), size(in), size(in), Payload.wrap(in.binary()));
+                default -> null;
+            };
+        } catch (MalformedValueException e) {
+            return null;
+        }
+    }
+
+    private static int size(Unpacker in) {
+        return in.integer(0, Integer.MAX_VALUE);
+    }
+
+    private static Checkpoint checkpoint(Unpacker in) {
+        long index = in.integer();
+        long from = in.integer();
+        long results = in.integer();
+        boolean hasState = in.integer() != 0;
+        long state = in.integer();
+        boolean hasTrail = in.integer() != 0;
+        Payload trail = Payload.wrap(in.binary());
+        return new Checkpoint(index, from, results, hasState ? state : null, hasTrail ? trail : null);
+    }
+}

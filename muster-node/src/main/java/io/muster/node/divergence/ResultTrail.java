@@ -1,0 +1,62 @@
+package io.muster.node.divergence;
+
+import io.muster.raft.Payload;
+import java.nio.ByteBuffer;
+import java.nio.ShortBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Records the results of the entries between two checkpoints, to name the first entry at which replicas differ. */
+final class ResultTrail {
+    /** A checkpoint ends a trail at this many entries at the latest. */
+    static final int ENTRIES_MAX = 1 << 14;
+
+    private static final long MIXER = 0x9E3779B97F4A7C15L;
+
+    private final long from;
+    private long hash;
+    private int size;
+    private short[] hashes = new short[4];
+    private String[] methods = new String[4];
+
+    ResultTrail(long from) {
+        this.from = from;
+    }
+
+    void add(long resultHash, String method) {
+        if (size == hashes.length) {
+            hashes = Arrays.copyOf(hashes, 4 * size);
+            methods = Arrays.copyOf(methods, 4 * size);
+        }
+        hash = (Long.rotateLeft(hash, 23) ^ resultHash) * MIXER;
+        hashes[size] = (short) (hash >>> 48);
+        methods[size++] = method;
+    }
+
+    Checkpoint checkpoint(@Nullable Long state) {
+        return new Checkpoint(from + size, from, hash, state, null);
+    }
+
+    /** Returns the hashes up to an index. */
+    Payload encode(long index) {
+        ByteBuffer bytes = ByteBuffer.allocate(Short.BYTES * (int) (index - from));
+        bytes.asShortBuffer().put(hashes, 0, (int) (index - from));
+        return Payload.wrap(bytes.array());
+    }
+
+    /** Returns the first index at which a peer's trail differs from this one, or the given index if it shows none. */
+    long firstDifference(Payload theirs, long index) {
+        ShortBuffer other = ByteBuffer.wrap(theirs.toArray()).asShortBuffer();
+        for (int i = 0; i < Math.min(size, other.limit()); i++) {
+            if (hashes[i] != other.get(i)) {
+                return from + i + 1;
+            }
+        }
+        return index;
+    }
+
+    /** Returns the method that the entry at an index ran; empty if it ran none or is not in this trail. */
+    String method(long index) {
+        return index > from && index <= from + size ? methods[(int) (index - from - 1)] : "";
+    }
+}

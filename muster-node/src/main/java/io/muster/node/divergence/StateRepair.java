@@ -1,0 +1,112 @@
+package io.muster.node.divergence;
+
+import io.muster.raft.Entry;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the state of the majority for a diverged replica and installs it.
+ *
+ * <p>The replica keeps applying entries meanwhile and retains them. Once it has both the state and the entries up to
+ * that state's index, it installs the state and applies the later entries again. Its applied index never moves back.
+ */
+final class StateRepair {
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long PATIENCE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+
+    private final DivergenceContext context;
+    private final ComparedState state;
+    private final List<Long> donors;
+    private final List<Entry> retained = new ArrayList<>();
+    private long retainedBytes;
+    private long patience = PATIENCE_NANOS / 2;
+    private int attempts;
+    private long transfer;
+    private long least;
+    private long askedAt;
+    private long index;
+    private @Nullable ByteBuffer received;
+
+    StateRepair(DivergenceContext context, ComparedState state, List<Long> donors) {
+        this.context = context;
+        this.state = state;
+        this.donors = donors;
+    }
+
+    /** Starts a transfer from the next donor. */
+    void start() {
+        attempts++;
+        // A donor encodes its state before it answers, which takes long for a large one.
+        patience = Math.min(2 * patience, PATIENCE_NANOS_MAX);
+        transfer = context.now();
+        least = state.lastIndex();
+        retained.clear();
+        retainedBytes = 0;
+        received = null;
+        ask(0);
+    }
+
+    private long donor() {
+        return donors.get(attempts % donors.size());
+    }
+
+    private void ask(int offset) {
+        askedAt = context.now();
+        context.send(donor(), new PeerMessage.Ask(transfer, least, offset));
+    }
+
+    void onApplied(Entry entry) {
+        retained.add(entry);
+        retainedBytes += entry.payload().size();
+        if (retainedBytes > DivergenceContext.transferBytesMax()) {
+            start();
+        }
+    }
+
+    void onChunk(long from, PeerMessage.Chunk chunk) {
+        if (from != donor() || chunk.transfer() != transfer || chunk.index() < least) {
+            return;
+        }
+        if (received == null && chunk.total() <= DivergenceContext.transferBytesMax()) {
+            received = ByteBuffer.allocate(chunk.total());
+            index = chunk.index();
+        }
+        ByteBuffer bytes = received;
+        if (bytes != null && chunk.offset() == bytes.position() && chunk.bytes().size() <= bytes.remaining()) {
+            bytes.put(chunk.bytes().asBuffer());
+            if (bytes.hasRemaining()) {
+                ask(bytes.position());
+            }
+        }
+    }
+
+    /** Installs the state if all of it is here, or retries a stalled transfer. Returns whether the repair is done. */
+    boolean advance() {
+        ByteBuffer bytes = received;
+        if (bytes == null || bytes.hasRemaining()) {
+            if (context.now() - askedAt > patience) {
+                start();
+            } else if (bytes == null) {
+                // The donor may not have reached the index when it was asked first.
+                context.send(donor(), new PeerMessage.Ask(transfer, least, 0));
+            }
+            return false;
+        }
+        if (state.lastIndex() < index) {
+            return false;
+        }
+        try {
+            state.reinstall(
+                    new ByteArrayInputStream(bytes.array()), retained.subList((int) (index - least), retained.size()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * Detection and repair of replicas whose results or state differ from those of their peers.
+ *
+ * <p>Every class runs on the applier of its group. The Raft core is not involved: a diverged replica still has a
+ * correct log, so it keeps voting and acknowledging.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.divergence;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package io.muster.node.state;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.divergence.DivergenceDetector;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs the divergence detectors of the groups of one applier. */
+@ConfinedTo("apply")
+final class DivergenceChecks {
+    static final long TICK_NANOS = 1_000_000_000L;
+
+    private final SnapshotScheduler snapshots;
+    private final Map<Integer, DivergenceDetector> detectors = new TreeMap<>();
+    private boolean ticking;
+    private long tickedAt;
+
+    DivergenceChecks(SnapshotScheduler snapshots) {
+        this.snapshots = snapshots;
+    }
+
+    /** Notes the group of a task, and delivers the task if it is a message from a peer. */
+    void accept(ApplyTask task) {
+        DivergenceDetector detector = task.state.detector();
+        if (detector == null) {
+            return;
+        }
+        if (task instanceof ApplyTask.Forget) {
+            detectors.remove(task.group);
+        } else if (task instanceof ApplyTask.FromPeer message) {
+            if (message.payload == null) {
+                detector.onConnected(message.peer);
+            } else if (detector.onMessage(message.peer, message.payload)) {
+                snapshots.force(task.group);
+            }
+        } else {
+            detectors.putIfAbsent(task.group, detector);
+        }
+    }
+
+    boolean isEmpty() {
+        return detectors.isEmpty();
+    }
+
+    void maybeTick(long now) {
+        if (!ticking || now - tickedAt >= TICK_NANOS) {
+            ticking = true;
+            tickedAt = now;
+            detectors.forEach((group, detector) -> {
+                if (detector.tick(detectors.size())) {
+                    snapshots.force(group);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.muster.node.divergence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.ClusterEvent;
+import io.muster.Consistency;
+import io.muster.MusterNode;
+import io.muster.StateMachine;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.read.ReadOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three real nodes whose state machines differ in a way that no analysis of their code can see. */
+class DivergenceTest {
+    record Add(String key, String padding) {}
+
+    /** The bias stands for anything that differs between processes. */
+    static class Counters implements StateMachine<Add, Integer> {
+        final Map<String, Integer> counts = new TreeMap<>();
+        transient volatile int bias;
+        transient volatile boolean hidden;
+
+        @Override
+        public Integer apply(Add add, ApplyContext context) {
+            int count = counts.merge(add.key() + add.padding(), 1 + bias, Integer::sum);
+            return hidden ? 0 : count;
+        }
+    }
+
+    /** The next release. */
+    static final class CountersWithANote extends Counters {
+        String note = "added";
+    }
+
+    @TempDir
+    Path directory;
+
+    private Cluster addresses;
+    private final MusterNode[] nodes = new MusterNode[3];
+    private final Counters[] machines = new Counters[3];
+    private final List<ClusterEvent> events = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void stop() {
+        Arrays.stream(nodes).filter(Objects::nonNull).forEach(MusterNode::close);
+    }
+
+    private void startAll(String... properties) {
+        addresses = Cluster.of(directory, 3);
+        for (int i = 0; i < 3; i++) {
+            start(i, new Counters(), properties);
+        }
+        nodes[0].awaitLeader(Cluster.TIMEOUT);
+    }
+
+    private void start(int i, Counters machine, String... properties) {
+        MusterNode.Builder builder = MusterNode.builder()
+                .nodeId("n" + (i + 1))
+                .host("127.0.0.1")
+                .port(addresses.config(i).node().port())
+                .peers("n1=" + addresses.address(0) + ",n2=" + addresses.address(1) + ",n3=" + addresses.address(2))
+                .dataDirectory(addresses.data(i))
+                .electionTimeout(Duration.ofSeconds(1))
+                .heartbeatInterval(Duration.ofMillis(100))
+                .property("muster.log.segment-size", "8MiB")
+                .property("muster.limits.command-size", "1MiB")
+                .group(Cluster.GROUP, machine);
+        for (int p = 0; p < properties.length; p += 2) {
+            builder.property(properties[p], properties[p + 1]);
+        }
+        machines[i] = machine;
+        nodes[i] = builder.start();
+        AutoCloseable unused = nodes[i].listen(events::add);
+    }
+
+    private void add(String key) {
+        Integer unused = nodes[0].group(Cluster.GROUP).write(new Add(key, ""), Cluster.TIMEOUT);
+    }
+
+    private long converged() {
+        long index = Arrays.stream(nodes)
+                .mapToLong(node -> node.status().appliedIndex())
+                .max()
+                .orElseThrow();
+        Await.until("all have applied " + index, () -> Arrays.stream(nodes)
+                .allMatch(node -> node.status().appliedIndex() >= index));
+        return index;
+    }
+
+    private int count(int i, String key) {
+        return nodes[i].group(Cluster.GROUP)
+                .read(ReadOptions.of(Consistency.LOCAL, Cluster.TIMEOUT), () -> machines[i].counts.get(key));
+    }
+
+    private long metric(int i, String name) {
+        return nodes[i].metrics().get(name);
+    }
+
+    private List<ClusterEvent.Diverged> differences() {
+        return events.stream()
+                .filter(ClusterEvent.Diverged.class::isInstance)
+                .map(ClusterEvent.Diverged.class::cast)
+                .toList();
+    }
+
+    @Test
+    void theMinorityNamesTheFirstDifferentResultAndReinstallsTheMajoritysState() {
+        startAll();
+        // More than one chunk.
+        for (int i = 0; i < 4; i++) {
+            Integer unused =
+                    nodes[0].group(Cluster.GROUP).write(new Add("large" + i, "x".repeat(200_000)), Cluster.TIMEOUT);
+        }
+        add("a");
+        converged();
+        machines[2].bias = 5;
+        add("a");
+        long wrong = converged();
+        machines[2].bias = 0;
+        add("b");
+        Await.until("n3 is repaired", () -> metric(2, "muster_divergence_repairs_total") == 1);
+        assertEquals(2, count(2, "a"));
+        assertEquals(1, count(2, "b"));
+        Await.until("n3 has reported", () -> differences().stream()
+                .anyMatch(each -> each.node().equals("n3")));
+        ClusterEvent.Diverged event = differences().stream()
+                .filter(each -> each.node().equals("n3"))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(wrong, event.index());
+        assertEquals("Add", event.method());
+        assertEquals(0, metric(0, "muster_divergence_repairs_total"));
+        Await.until("the difference is gone", () -> Arrays.stream(nodes)
+                .allMatch(node -> node.status().warning() == null));
+    }
+
+    @Test
+    void aDivergedLeaderWhoseResultsShowNothingIsRepairedUnderWrites() {
+        startAll();
+        add("a");
+        converged();
+        Arrays.stream(machines).forEach(machine -> machine.hidden = true);
+        int leader = nodes[0].awaitLeader(Cluster.TIMEOUT).charAt(1) - '1';
+        machines[leader].bias = 5;
+        add("a");
+        converged();
+        machines[leader].bias = 0;
+        AtomicInteger writes = new AtomicInteger(2);
+        Await.until("the leader is repaired", () -> {
+            add("a");
+            writes.incrementAndGet();
+            return metric(leader, "muster_divergence_repairs_total") == 1;
+        });
+        converged();
+        assertEquals(writes.get(), count(leader, "a"));
+    }
+
+    @Test
+    void withoutAMajorityAllOnlyReport() {
+        startAll();
+        machines[1].bias = 1;
+        machines[2].bias = 2;
+        add("a");
+        assertOnlyReported(List.of(1, 2, 3));
+    }
+
+    @Test
+    void inReportModeTheMinorityKeepsServing() {
+        startAll("muster.divergence", "report");
+        machines[2].bias = 2;
+        add("a");
+        assertOnlyReported(List.of(1, 1, 3));
+    }
+
+    private void assertOnlyReported(List<Integer> counts) {
+        Await.until("all have reported", () -> differences().size() == 3);
+        for (int i = 0; i < 3; i++) {
+            assertEquals(counts.get(i), count(i, "a"));
+            assertTrue(nodes[i].status().warning().startsWith("MUSTER-0608"));
+            assertEquals(1, metric(i, "muster_diverged{group=\"default\"}"));
+            assertEquals(0, metric(i, "muster_divergence_repairs_total"));
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void aRollingReleaseThatAddsAFieldRaisesNoAlarmAndIsComparedAfterwards() {
+        startAll("muster.snapshot.entries", "100");
+        for (int i = 0; i < 3; i++) {
+            writeFor(Duration.ofMillis(2_500));
+            nodes[i].close();
+            start(i, new CountersWithANote(), "muster.snapshot.entries", "100");
+            nodes[i].awaitLeader(Cluster.TIMEOUT);
+        }
+        writeFor(Duration.ofMillis(2_500));
+        assertEquals(List.of(), differences());
+        converged();
+        machines[1].bias = 1;
+        add("a");
+        Await.until("n2 is repaired", () -> metric(1, "muster_divergence_repairs_total") == 1);
+    }
+
+    private void writeFor(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - end < 0) {
+            add("a");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.node.divergence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.MusterConfig;
+import io.muster.NotReadyException;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.fixture.Journal;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.node.storage.InitialVoters;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
+import io.muster.wire.NodeKey;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class QuarantineTest {
+    private static final long N2 = NodeKey.of("n2");
+    private static final long N3 = NodeKey.of("n3");
+
+    private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
+
+    private DivergenceDetector detectorAtTheFirstCheckpoint() {
+        MusterConfig config = MusterConfig.read(Map.of("muster.node.id", "n1")::get, List.of())
+                .orThrow();
+        AtomicLong clock = new AtomicLong();
+        state.compareWithPeers(new DivergenceContext(
+                "g", config, (peer, payload) -> {}, new EventHub(NodeEnvironment.REAL), new NodeMetrics(), clock::get));
+        Payload members =
+                InitialVoters.of(List.of("n1", "n2", "n3")).membership().encode();
+        state.apply(List.of(new Entry(1, 1, EntryKind.CONFIG, members)), () -> {});
+        DivergenceDetector detector = state.detector();
+        clock.set(5_000_000_000L);
+        detector.tick(1);
+        detector.tick(1);
+        return detector;
+    }
+
+    private static Payload report(long release) {
+        return new PeerMessage.Report(release, new Checkpoint(1, 0, 0, 42L, null)).encode();
+    }
+
+    @Test
+    void theMinorityServesNoReadsOnceAMajorityAgreesAgainstIt() {
+        DivergenceDetector detector = detectorAtTheFirstCheckpoint();
+        detector.onMessage(N2, report(0));
+        assertEquals("served", state.read(() -> "served", 0));
+        detector.onMessage(N3, report(0));
+        NotReadyException refusal = assertThrows(NotReadyException.class, () -> state.read(() -> "served", 0));
+        assertTrue(refusal.getMessage().contains("MUSTER-0608"), refusal::getMessage);
+    }
+
+    @Test
+    void anotherReleaseAndMalformedMessagesAreIgnored() {
+        DivergenceDetector detector = detectorAtTheFirstCheckpoint();
+        detector.onMessage(N2, report(7));
+        detector.onMessage(N3, report(7));
+        detector.onMessage(N3, Payload.wrap(new byte[] {(byte) 0x93, 1}));
+        assertNull(state.divergence());
+    }
+}
