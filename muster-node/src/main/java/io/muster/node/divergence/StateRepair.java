@@ -103,7 +103,8 @@ final class StateRepair {
         }
         try {
             state.reinstall(
-                    new ByteArrayInputStream(bytes.array()), retained.subList((int) (index - least), retained.size()));
+                    new ByteArrayInputStream(bytes.array(), bytes.arrayOffset(), bytes.limit()),
+                    retained.subList((int) (index - least), retained.size()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
