@@ -1,14 +1,35 @@
 package io.muster;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Detects misspelled and unknown configuration keys, which would otherwise be ignored silently. */
 final class ConfigNames {
-    /** In shorter names two other letters make another word. */
+    /** In shorter names, two changed letters make another word. */
     private static final int SHORT = 15;
+
+    private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_[A-Z0-9]+_)");
+    private static final Pattern KUBERNETES =
+            Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
+
+    /** Ignoring one of these keys founds a separate cluster or stores data in the wrong place. */
+    private static final Set<ConfigKeys.Key> CRITICAL = Set.of(
+            ConfigKeys.PEERS,
+            ConfigKeys.DISCOVERY_DNS,
+            ConfigKeys.DISCOVERY_FILE,
+            MembershipKeys.BOOTSTRAP_JOIN,
+            StorageKeys.DATA_DIR);
+
+    private static final Pattern OTHER_WORDS_FOR_PEERS =
+            Pattern.compile("muster(cluster|initial)?(nodes|members|seeds|hosts|servers|voters)");
+    private static final Pattern OTHER_WORDS_FOR_DIRECTORY =
+            Pattern.compile("muster(data|storage)?(dir|directory|path|folder)");
 
     private final ConfigValues values;
 
@@ -16,49 +37,130 @@ final class ConfigNames {
         this.values = values;
     }
 
+    /** Returns the environment variable that sets a key. */
+    static String variable(ConfigKeys.Key key) {
+        return key.name().replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
+    }
+
     /**
-     * Looks through all names that are set.
+     * Checks all names that are set.
      *
-     * @param names also those that are not ours
+     * @param names the names, including those of the application and the platform
      */
     void check(Collection<String> names) {
         boolean warn = values.choice(ConfigKeys.CONFIG_UNKNOWN).equals("warn");
         for (String name : new TreeSet<>(names)) {
-            String meant = name.startsWith("MUSTER_") && !values.isServiceLink(name) ? meant(name) : null;
-            if (meant == null && (!name.startsWith("muster.") || ConfigKeys.known(name))) {
+            String bare = PROFILE.matcher(name).replaceFirst("");
+            if (ConfigKeys.known(bare) || ConfigLists.isElement(bare) || injected(name)) {
                 continue;
             }
-            String text = meant == null
-                    ? "unknown key" + nearest(name)
-                    : "unknown environment variable, did you mean " + meant + "?";
-            if (warn) {
-                values.warning(1501, name, text);
+            if (name.startsWith("muster.")) {
+                report(name, "unknown key" + nearest(name), warn);
             } else {
-                values.error(1501, name, text + "; remove it, or set muster.config.unknown=warn");
+                checkNearMiss(name, bare, warn);
             }
         }
     }
 
-    /**
-     * The variable of the environment that this one was probably meant to be, null if it is one of ours or far from all
-     * of them: container platforms make variables of their own, {@code MUSTER_SERVICE_HOST} for a service of that name.
-     */
-    private static @Nullable String meant(String name) {
-        String found = null;
-        int slips = name.length() < SHORT ? 1 : 2;
-        for (ConfigKeys.Key key : ConfigKeys.all()) {
-            String variable = key.name().replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
-            if (variable.equals(name)) {
-                return null;
+    /** Returns whether Kubernetes sets this variable for a service, such as {@code MUSTER_SERVICE_HOST}. */
+    private boolean injected(String name) {
+        if (name.startsWith("MUSTER_") && name.endsWith("_PORT")) {
+            String value = values.lookup(name);
+            if (value != null && ConfigText.serviceLink(value)) {
+                return true;
             }
-            found = distance(name, variable) <= slips ? variable : found;
         }
-        return found;
+        return KUBERNETES.matcher(name).matches();
+    }
+
+    private void checkNearMiss(String name, String bare, boolean warn) {
+        List<String> words = words(bare);
+        ConfigKeys.Key meant = String.join("", words).startsWith("muster") ? meant(words) : null;
+        if (meant == null || bare.equals(variable(meant))) {
+            return;
+        }
+        boolean profile = !bare.equals(name);
+        String value = values.lookup(name);
+        String inForce = values.lookup(meant.name());
+        if (inForce == null && meant.equals(ConfigKeys.PEERS)) {
+            inForce = values.lookup(meant.name() + "[0]") == null ? null : value;
+        }
+        if (!profile && value != null && inForce != null && inForce.contains(value)) {
+            // The key has this value, through an expression or a source that accepts the spelling.
+            return;
+        }
+        boolean variable = bare.startsWith("MUSTER_");
+        String text = variable
+                ? "unknown environment variable, did you mean " + variable(meant) + "?"
+                : "unknown key, did you mean " + meant.name() + "?";
+        if (!name.chars().allMatch(c -> c >= ' ' && c <= '~')) {
+            text += " The name contains invisible characters: save the file as UTF-8 without a byte order mark";
+        }
+        boolean typo = variable && !profile && distance(name, variable(meant)) <= slips(name);
+        boolean critical = CRITICAL.contains(meant) && (profile || inForce == null);
+        report(name, text, warn || !(typo || critical));
+    }
+
+    private void report(String name, String text, boolean warn) {
+        if (warn) {
+            values.warning(1501, name, text);
+        } else {
+            values.error(1501, name, text + "; remove it, or set muster.config.unknown=warn");
+        }
+    }
+
+    private static List<String> words(String name) {
+        return Stream.of(name.replace("\0", "").toLowerCase(Locale.ROOT).split("[^a-z0-9]+", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    private static int slips(String name) {
+        return name.length() < SHORT ? 1 : 2;
+    }
+
+    /** Returns the key that a name was probably meant to be, or null if it is far from all keys. */
+    private static ConfigKeys.@Nullable Key meant(List<String> words) {
+        String letters = String.join("", words);
+        ConfigKeys.Key found = null;
+        int best = slips(String.join("_", words)) + 1;
+        for (ConfigKeys.Key key : ConfigKeys.all()) {
+            int distance = distance(letters, String.join("", words(key.name())));
+            if (distance < best) {
+                best = distance;
+                found = key;
+            }
+        }
+        if (found != null) {
+            return found;
+        }
+        if (OTHER_WORDS_FOR_PEERS.matcher(letters).matches()) {
+            return ConfigKeys.PEERS;
+        }
+        if (OTHER_WORDS_FOR_DIRECTORY.matcher(letters).matches()) {
+            return StorageKeys.DATA_DIR;
+        }
+        return ConfigKeys.all().stream()
+                .filter(key -> resembles(words, words(key.name())))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether a name has every word of a key, perhaps longer or shorter, and at most one more. */
+    private static boolean resembles(List<String> name, List<String> key) {
+        return name.size() >= key.size()
+                && name.size() <= key.size() + 1
+                && key.stream().allMatch(wanted -> name.stream()
+                        .anyMatch(word -> word.startsWith(wanted) || (word.length() > 3 && wanted.startsWith(word))));
     }
 
     private static String nearest(String name) {
         if (name.startsWith(ConfigKeys.BEAN_PREFIX)) {
             return ": use muster.bean.<bean>.<method>.consistency, .max-staleness or .timeout";
+        }
+        ConfigKeys.Key meant = meant(words(name));
+        if (meant != null) {
+            return ", did you mean " + meant.name() + "?";
         }
         String best = "";
         int distance = Integer.MAX_VALUE;

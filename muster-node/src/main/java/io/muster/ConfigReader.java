@@ -2,12 +2,9 @@ package io.muster;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -21,17 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link MusterConfig} from text values: parses every key, then checks the rules between keys. Single use. */
 final class ConfigReader {
-    /** What a command may weigh in log and frame besides its bytes. */
-    private static final long ENVELOPE_BYTES = 1 << 10;
-
     private final Function<String, @Nullable String> source;
     private final Collection<String> names;
     private final ConfigValues values;
+    private final ConfigPaths paths;
 
     ConfigReader(Function<String, @Nullable String> source, Collection<String> names) {
         this.source = source;
         this.names = names;
-        this.values = new ConfigValues(source);
+        this.values = new ConfigValues(source, names);
+        this.paths = new ConfigPaths(values);
     }
 
     MusterConfig.Reading read() {
@@ -41,9 +37,10 @@ final class ConfigReader {
         MusterConfig.Peers peers = peers();
         MusterConfig.Timing timing = timing();
         MusterConfig.Limits limits = limits();
+        MusterConfig.Storage storage = storage();
         MusterConfig config = new MusterConfig(
                 preset,
-                node(peers),
+                node(peers, storage.dataDirectory()),
                 peers,
                 new MusterConfig.Membership(
                         joins(), !values.choice(MembershipKeys.ROLE).equals("learner"), witness(), autopilot()),
@@ -52,7 +49,7 @@ final class ConfigReader {
                 new MusterConfig.Replication(
                         (int) values.integer(ConfigKeys.REPLICATION_INFLIGHT),
                         values.size(ConfigKeys.REPLICATION_BYTES)),
-                storage(),
+                storage,
                 new MusterConfig.Snapshots(
                         values.integer(SnapshotKeys.ENTRIES),
                         values.size(SnapshotKeys.BYTES),
@@ -71,7 +68,7 @@ final class ConfigReader {
                 health(),
                 values.duration(ConfigKeys.SHUTDOWN_TIMEOUT),
                 beans());
-        checkTogether(config);
+        new ConfigRules(values).check(config);
         List<MusterConfig.Problem> errors = values.errors();
         return new MusterConfig.Reading(
                 errors.isEmpty() ? Optional.of(config) : Optional.empty(), errors, values.warnings());
@@ -80,10 +77,10 @@ final class ConfigReader {
     private MusterConfig.Peers peers() {
         List<MusterConfig.Peer> list = new ArrayList<>();
         Map<String, String> seen = new HashMap<>();
-        String text = values.set(ConfigKeys.PEERS);
-        for (String part : text == null ? new String[0] : text.split(",", -1)) {
+        int port = (int) values.integer(ConfigKeys.NODE_PORT);
+        for (String part : values.list(ConfigKeys.PEERS)) {
             try {
-                MusterConfig.Peer peer = ConfigText.peer(part);
+                MusterConfig.Peer peer = ConfigText.peer(part, port == 0 ? ConfigText.DEFAULT_PORT : port);
                 list.add(peer);
                 if (peer.id() != null && seen.put("id " + peer.id(), part) != null) {
                     values.error(
@@ -97,8 +94,11 @@ final class ConfigReader {
             }
         }
         String dns = values.set(ConfigKeys.DISCOVERY_DNS);
-        String named = values.set(ConfigKeys.DISCOVERY_FILE);
-        Path file = named == null ? null : path(ConfigKeys.DISCOVERY_FILE, named);
+        if (dns != null && !ConfigText.validHost(dns)) {
+            values.error(
+                    1502, ConfigKeys.DISCOVERY_DNS, "'" + ConfigText.shown(dns) + "' is not a DNS name: give one name");
+        }
+        Path file = paths.discoveryFile();
         if (dns != null && file != null) {
             values.error(1509, ConfigKeys.DISCOVERY_FILE, "muster.discovery.dns is also set: choose one of them");
         }
@@ -107,7 +107,7 @@ final class ConfigReader {
         return new MusterConfig.Peers(list, dns, file, values.duration(ConfigKeys.DISCOVERY_POLL), (int) expect);
     }
 
-    private MusterConfig.Node node(MusterConfig.Peers peers) {
+    private MusterConfig.Node node(MusterConfig.Peers peers, @Nullable Path directory) {
         String host = values.text(ConfigKeys.NODE_HOST);
         if (!ConfigText.validHost(host)) {
             values.error(
@@ -116,16 +116,36 @@ final class ConfigReader {
                     "'" + ConfigText.shown(host)
                             + "' is not a host: use a name or an address, without port or brackets");
         }
-        int port = (int) values.integer(ConfigKeys.NODE_PORT);
         String id = nodeId(peers);
+        int port = port(peers, id);
         return new MusterConfig.Node(
-                id, host, port, advertise(peers, id, host, port), values.text(ConfigKeys.CLUSTER_NAME), labels());
+                id, host, port, advertise(peers, id, host, port), paths.clusterName(directory), labels());
+    }
+
+    /** No port mapping stands before a loopback address, so such a peer entry tells which port to bind. */
+    private int port(MusterConfig.Peers peers, String id) {
+        int port = (int) values.integer(ConfigKeys.NODE_PORT);
+        MusterConfig.Peer own = peers.list().stream()
+                .filter(peer -> id.equals(peer.id()))
+                .findFirst()
+                .orElse(null);
+        if (own == null || own.port() == port) {
+            return port;
+        }
+        if (values.set(ConfigKeys.NODE_PORT) == null && ConfigText.loopback(own.host())) {
+            return own.port();
+        }
+        values.warning(
+                1510,
+                ConfigKeys.NODE_PORT.name(),
+                "this node binds port " + port + ", but muster.peers lists it at " + ConfigText.shown(own.address())
+                        + ". Set muster.node.port=" + own.port() + ", unless that port is forwarded");
+        return port;
     }
 
     private List<String> labels() {
-        String text = values.set(ConfigKeys.NODE_LABELS);
         try {
-            return text == null ? List.of() : ConfigText.labels(text);
+            return ConfigText.labels(values.list(ConfigKeys.NODE_LABELS));
         } catch (IllegalArgumentException e) {
             values.error(1502, ConfigKeys.NODE_LABELS, String.valueOf(e.getMessage()));
             return List.of();
@@ -146,7 +166,7 @@ final class ConfigReader {
             String name = hostName();
             return ConfigText.validId(name) ? name : "localhost";
         }
-        String id = raw.strip();
+        String id = PlainText.of(raw);
         if (!ConfigText.validId(id)) {
             values.error(
                     1504,
@@ -160,7 +180,9 @@ final class ConfigReader {
             values.error(
                     1505,
                     ConfigKeys.PEERS,
-                    "this node, '" + id + "', is not in the list: use the same complete list on all nodes");
+                    "this node, '" + id
+                            + "', is not in the list: use the same complete list on all initial voters, or set"
+                            + " muster.bootstrap.join=true to join a running cluster");
         }
         return id;
     }
@@ -169,7 +191,7 @@ final class ConfigReader {
         String text = values.set(ConfigKeys.NODE_ADVERTISE);
         if (text != null) {
             try {
-                MusterConfig.Peer peer = ConfigText.peer(text);
+                MusterConfig.Peer peer = ConfigText.peer(text, port == 0 ? ConfigText.DEFAULT_PORT : port);
                 if (peer.id() == null) {
                     return peer.address();
                 }
@@ -227,7 +249,7 @@ final class ConfigReader {
         return new MusterConfig.Autopilot(
                 values.choice(MembershipKeys.READMIT).equals("true"),
                 values.choice(MembershipKeys.REPAIR).equals("true"),
-                values.duration(MembershipKeys.DEAD_AFTER, Duration.ZERO),
+                values.durationOrNever(MembershipKeys.DEAD_AFTER),
                 (int) values.integer(MembershipKeys.MIN_VOTERS));
     }
 
@@ -246,26 +268,12 @@ final class ConfigReader {
     }
 
     private MusterConfig.Storage storage() {
-        String text = values.text(StorageKeys.DATA_DIR);
-        Path directory = text.equals(ConfigKeys.MEMORY) ? null : path(StorageKeys.DATA_DIR, text);
         return new MusterConfig.Storage(
-                directory,
+                paths.dataDirectory(),
                 MusterConfig.Fsync.valueOf(values.choice(StorageKeys.LOG_FSYNC).toUpperCase(Locale.ROOT)),
                 values.size(StorageKeys.LOG_SEGMENT),
                 (int) values.percent(StorageKeys.LOW_WATERMARK),
-                Arrays.stream(values.text(StorageKeys.RETIRED).split(",", -1))
-                        .map(String::strip)
-                        .filter(name -> !name.isEmpty())
-                        .toList());
-    }
-
-    private @Nullable Path path(ConfigKeys.Key key, String text) {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException e) {
-            values.error(1502, key, "'" + ConfigText.shown(text) + "' is not a valid path: " + e.getReason());
-            return null;
-        }
+                values.list(StorageKeys.RETIRED));
     }
 
     private MusterConfig.Limits limits() {
@@ -274,7 +282,9 @@ final class ConfigReader {
         return new MusterConfig.Limits(
                 (int) command,
                 (int) values.size(ConfigKeys.FRAME_SIZE),
-                values.size(ConfigKeys.INFLIGHT_BYTES, Math.max(Math.min(64L << 20, tenth), command + ENVELOPE_BYTES)),
+                values.size(
+                        ConfigKeys.INFLIGHT_BYTES,
+                        Math.max(Math.min(64L << 20, tenth), command + ConfigRules.ENVELOPE_BYTES)),
                 (int) values.integer(ConfigKeys.QUEUE),
                 values.choice(ConfigKeys.WHEN_FULL).equals("wait"),
                 (int) values.integer(ConfigKeys.GROUPS),
@@ -311,133 +321,5 @@ final class ConfigReader {
             }
         }
         return beans;
-    }
-
-    private void checkTogether(MusterConfig config) {
-        MusterConfig.Limits limits = config.limits();
-        MusterConfig.Storage storage = config.storage();
-        if (limits.frameSize() < limits.commandSize() + (64 << 10)) {
-            values.error(1509, ConfigKeys.FRAME_SIZE, "must be at least 64 KiB more than muster.limits.command-size");
-        }
-        if (limits.inflightBytes() < limits.commandSize() + ENVELOPE_BYTES) {
-            values.error(
-                    1509, ConfigKeys.INFLIGHT_BYTES, "must be at least 1 KiB more than muster.limits.command-size");
-        }
-        if (storage.segmentSize() % 4096 != 0) {
-            values.error(1502, StorageKeys.LOG_SEGMENT, storage.segmentSize() + " is not a multiple of 4 KiB");
-        }
-        if (storage.segmentSize() / 4 < limits.commandSize() + ENVELOPE_BYTES) {
-            values.error(
-                    1509,
-                    StorageKeys.LOG_SEGMENT,
-                    storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
-                            + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
-        }
-        if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
-            values.error(
-                    1509,
-                    ConfigKeys.SESSION_TIMEOUT,
-                    "must be longer than muster.write.timeout, or a retry may outlive its session");
-        }
-        if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
-            values.error(
-                    1507,
-                    StorageKeys.LOG_FSYNC,
-                    "the production preset requires fsync before acknowledging: use group");
-        }
-        if (values.choice(ConfigKeys.TLS_MODE).equals("required")) {
-            values.error(
-                    1507,
-                    ConfigKeys.TLS_MODE,
-                    "'required' is not supported in this version: set off, and keep the cluster port on a"
-                            + " trusted network");
-        }
-        checkLeadership(config);
-        checkPeersTogether(config);
-        if (!config.membership().votes()
-                && config.peers().list().stream()
-                        .anyMatch(peer -> config.node().id().equals(peer.id()))) {
-            values.warning(
-                    1510,
-                    MembershipKeys.ROLE.name(),
-                    "muster.peers lists this node: if the initial voters list it too, it will vote."
-                            + " Remove it from their list");
-        }
-        if (joins() && config.peers().single()) {
-            values.error(
-                    1509,
-                    MembershipKeys.BOOTSTRAP_JOIN,
-                    "there is no node to join: list members in muster.peers, or set muster.discovery.dns"
-                            + " or .file");
-        }
-    }
-
-    private void checkLeadership(MusterConfig config) {
-        MusterConfig.Leadership leadership = config.leadership();
-        if (config.peers().single() && leadership.eagerness() == 0) {
-            values.warning(
-                    1510,
-                    MembershipKeys.LEADERSHIP_PREFERENCE.name(),
-                    "no node can lead: this is a single node and an observer, so it will never be ready");
-        }
-        if (leadership.priority() > 0 && leadership.preference() != MusterConfig.Preference.NORMAL) {
-            values.warning(
-                    1510,
-                    MembershipKeys.LEADERSHIP_PRIORITY.name(),
-                    "has no effect: only nodes with muster.leadership.preference=normal have a priority");
-        }
-    }
-
-    /** The JVM keeps addresses for 30 seconds, and for 10 that there are none; some images keep them for ever. */
-    private void checkNameCache() {
-        for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
-            if ("-1".equals(Security.getProperty(property))) {
-                values.warning(
-                        1510,
-                        property,
-                        "this JVM caches host name lookups forever (-1 in its java.security), so it cannot"
-                                + " find a peer whose address changes. Use 30 seconds or less");
-            }
-        }
-    }
-
-    private void checkPeersTogether(MusterConfig config) {
-        MusterConfig.Peers peers = config.peers();
-        if (!peers.single()) {
-            checkNameCache();
-        }
-        if (peers.discovered()
-                && peers.bootstrapExpect() == 0
-                && config.storage().dataDirectory() == null) {
-            values.error(
-                    1506,
-                    ConfigKeys.BOOTSTRAP_EXPECT,
-                    "required with discovery, which supplies only addresses: set the number of initial" + " voters");
-        }
-        if (!peers.list().isEmpty() && peers.bootstrapExpect() > peers.list().size() && !peers.discovered()) {
-            values.error(
-                    1509,
-                    ConfigKeys.BOOTSTRAP_EXPECT,
-                    "expects " + peers.bootstrapExpect() + " nodes, but muster.peers lists "
-                            + peers.list().size() + ": no cluster would ever form");
-        }
-        if (peers.bootstrapExpect() > 0
-                && peers.bootstrapExpect() < peers.list().size()
-                && !peers.discovered()) {
-            values.warning(
-                    1510,
-                    ConfigKeys.BOOTSTRAP_EXPECT.name(),
-                    "has no effect: muster.peers lists " + peers.list().size()
-                            + " nodes, and all of them are initial voters. List only the initial voters, and let"
-                            + " the others join with muster.bootstrap.join=true");
-        }
-        boolean counted = peers.bootstrapExpect() > 0 && !values.faulty(ConfigKeys.PEERS);
-        if (counted && peers.bootstrapExpect() % 2 == 0) {
-            values.warning(
-                    1510,
-                    ConfigKeys.PEERS.name(),
-                    peers.bootstrapExpect() + " voters tolerate no more failures than " + (peers.bootstrapExpect() - 1)
-                            + " do: use an odd number");
-        }
     }
 }

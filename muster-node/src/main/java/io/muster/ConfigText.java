@@ -3,11 +3,11 @@ package io.muster;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +21,12 @@ final class ConfigText {
     /** {@link io.muster.wire.HandshakeInfo} takes more. */
     private static final int LABELS_CHARS_MAX = 512;
 
+    static final int DEFAULT_PORT = 9993;
+
     private ConfigText() {}
 
     static Duration duration(String text) {
-        String value = text.strip();
+        String value = PlainText.of(text);
         if (value.regionMatches(true, 0, "P", 0, 1)) {
             try {
                 return Duration.parse(value);
@@ -38,11 +40,14 @@ final class ConfigText {
         }
         long nanos =
                 switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
-                    case "ms" -> 1_000_000L;
-                    case "s" -> 1_000_000_000L;
-                    case "m", "min" -> 60_000_000_000L;
-                    case "h" -> 3_600_000_000_000L;
-                    case "d" -> 86_400_000_000_000L;
+                    case "ms", "msec", "msecs", "milli", "millis", "millisecond", "milliseconds" -> 1_000_000L;
+                    case "s", "sec", "secs", "second", "seconds" -> 1_000_000_000L;
+                    case "m", "min", "mins", "minute", "minutes" -> 60_000_000_000L;
+                    case "h", "hr", "hrs", "hour", "hours" -> 3_600_000_000_000L;
+                    case "d", "day", "days" -> 86_400_000_000_000L;
+                    case "" ->
+                        throw new IllegalArgumentException("'" + value + "' has no unit: write " + value + "ms or "
+                                + value + "s; durations look like 300ms, 2s, 5m, 1h or 7d");
                     default -> throw noDuration(text);
                 };
         try {
@@ -67,11 +72,11 @@ final class ConfigText {
         }
         long factor =
                 switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
-                    case "", "b" -> 1L;
-                    case "kib", "k" -> 1L << 10;
-                    case "mib", "m" -> 1L << 20;
-                    case "gib", "g" -> 1L << 30;
-                    case "tib", "t" -> 1L << 40;
+                    case "", "b", "byte", "bytes" -> 1L;
+                    case "kib", "ki", "kb", "k" -> 1L << 10;
+                    case "mib", "mi", "mb", "m" -> 1L << 20;
+                    case "gib", "gi", "gb", "g" -> 1L << 30;
+                    case "tib", "ti", "tb", "t" -> 1L << 40;
                     default -> throw noSize(text);
                 };
         try {
@@ -91,7 +96,7 @@ final class ConfigText {
 
     static long integer(String text) {
         try {
-            return Long.parseLong(text.strip());
+            return Long.parseLong(text.strip().replaceAll("(?<=\\d)_(?=\\d)", ""));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + shown(text) + "' is not an integer");
         }
@@ -119,17 +124,21 @@ final class ConfigText {
         throw new IllegalArgumentException("'" + shown(text) + "' is not a decimal number such as 0.5");
     }
 
-    /** Reads {@code host:port} or {@code [v6]:port}, with an id before an equals sign or without. */
     static MusterConfig.Peer peer(String text) {
-        String value = text.strip();
-        int equals = value.indexOf('=');
-        String id = equals < 0 ? null : value.substring(0, equals).strip();
-        String address = value.substring(equals + 1).strip();
-        int colon = address.lastIndexOf(':');
-        String host = colon < 0 ? "" : address.substring(0, colon);
+        return peer(text, DEFAULT_PORT);
+    }
+
+    /** Reads {@code [id=][tcp://]host[:port]}, with an IPv6 host in brackets. {@code id@} equals {@code id=}. */
+    static MusterConfig.Peer peer(String text, int defaultPort) {
+        String value = withoutScheme(text.strip());
+        int separator = value.indexOf(value.contains("=") ? '=' : '@');
+        String id = separator < 0 ? null : value.substring(0, separator).strip();
+        String address = withoutScheme(value.substring(separator + 1).strip());
+        int colon = address.endsWith("]") ? -1 : address.lastIndexOf(':');
+        String host = colon < 0 ? address : address.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0) {
+        } else if (host.indexOf(':') >= 0 || (colon < 0 && host.matches("\\d+"))) {
             host = "";
         }
         if (!validHost(host) || (id != null && !validId(id))) {
@@ -137,7 +146,39 @@ final class ConfigText {
                     + "' is not a peer: use id=host:port or host:port, an IPv6 address in brackets, ids of letters,"
                     + " digits, '.', '_' and '-'");
         }
-        return new MusterConfig.Peer(id, host, port(address.substring(colon + 1), text));
+        return new MusterConfig.Peer(id, host, colon < 0 ? defaultPort : port(address.substring(colon + 1), text));
+    }
+
+    private static String withoutScheme(String address) {
+        return address.replaceFirst("(?i)^tcp://(.*?)/?$", "$1");
+    }
+
+    /** Returns whether a host is this machine's loopback address, without asking the resolver. */
+    static boolean loopback(String host) {
+        return host.matches("(?i)localhost|127\\.\\d+\\.\\d+\\.\\d+|::1|0:0:0:0:0:0:0:1");
+    }
+
+    /** Returns whether a value is a spelling of false. YAML turns {@code off} and {@code no} into {@code false}. */
+    static boolean off(String text) {
+        return text.matches("(?i)false|no|n|off|0|disabled|none|never");
+    }
+
+    /** Returns the choice that a word spells, or null if there is none. */
+    static @Nullable String choice(String text, List<String> choices) {
+        String word = text.toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
+        List<String> meanings =
+                switch (word) {
+                    case "dev" -> List.of("development");
+                    case "test" -> List.of("testing");
+                    case "prod" -> List.of("production");
+                    case "warning" -> List.of("warn");
+                    case "yes", "y", "on", "1", "enabled" -> List.of("true");
+                    // Without forced joining, muster.bootstrap.join is auto.
+                    default -> off(word) ? List.of("false", "off", "auto") : List.of();
+                };
+        return choices.contains(word)
+                ? word
+                : meanings.stream().filter(choices::contains).findFirst().orElse(null);
     }
 
     private static int port(String digits, String text) {
@@ -151,10 +192,12 @@ final class ConfigText {
                 "port '" + shown(digits) + "' in '" + shown(text) + "': use a number from 1 to 65535");
     }
 
-    /** Words between commas, each once. */
-    static List<String> labels(String text) {
-        List<String> labels =
-                Arrays.stream(text.split(",", -1)).map(String::strip).distinct().toList();
+    /** Validates labels and drops duplicates. */
+    static List<String> labels(List<String> items) {
+        List<String> labels = items.stream()
+                .flatMap(item -> Stream.of(item.split(" ", -1)))
+                .distinct()
+                .toList();
         for (String label : labels) {
             if (!label.matches("[A-Za-z0-9._:/=-]{1,63}")) {
                 throw new IllegalArgumentException("'" + shown(label)
@@ -177,8 +220,9 @@ final class ConfigText {
     static boolean validHost(String host) {
         return !host.isBlank()
                 && host.chars()
-                        .noneMatch(
-                                c -> Character.isWhitespace(c) || Character.isISOControl(c) || "=,/[]".indexOf(c) >= 0);
+                        .noneMatch(c -> Character.isWhitespace(c)
+                                || Character.isISOControl(c)
+                                || "=,/[]@#$;{}\"'".indexOf(c) >= 0);
     }
 
     /** What Kubernetes puts into the environment for a service of an unlucky name. */

@@ -2,9 +2,10 @@ package io.muster;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +14,17 @@ import org.jspecify.annotations.Nullable;
  * value is replaced by its default and reading continues.
  */
 final class ConfigValues {
+    /** The byte order mark, read as UTF-8 and as ISO 8859-1. It becomes part of the first key of a file. */
+    private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
+
+    private final Collection<String> names;
     private final Function<String, @Nullable String> source;
     private final List<MusterConfig.Problem> errors = new ArrayList<>();
     private final List<MusterConfig.Problem> warnings = new ArrayList<>();
     private Preset preset = Preset.PRODUCTION;
 
-    ConfigValues(Function<String, @Nullable String> source) {
+    ConfigValues(Function<String, @Nullable String> source, Collection<String> names) {
+        this.names = names;
         this.source = source;
     }
 
@@ -60,17 +66,54 @@ final class ConfigValues {
         return Comparator.comparing(MusterConfig.Problem::code).thenComparing(MusterConfig.Problem::key);
     }
 
-    /** Whether a container platform has set this, for a service that is called like one of our keys. */
-    boolean isServiceLink(String name) {
+    /** Returns the value of any name in the source, or null. */
+    @Nullable
+    String lookup(String name) {
         String value = source.apply(name);
-        return value != null && ConfigText.serviceLink(value);
+        // An existing node has its data in the default directory, so that key is reported as a near miss instead.
+        if (value == null && !name.equals(StorageKeys.DATA_DIR.name())) {
+            for (String mark : BYTE_ORDER_MARKS) {
+                if (names.contains(mark + name)) {
+                    return source.apply(mark + name);
+                }
+            }
+        }
+        return value;
     }
 
-    /** What the source says, even if it is blank; null if it says nothing. */
+    /** Returns whether a key is present without a value. MicroProfile Config lists such a key but gives no value. */
+    boolean empty(ConfigKeys.Key key) {
+        String variable = ConfigNames.variable(key);
+        String exported = names.contains(variable) ? Objects.requireNonNullElse(lookup(variable), "") : null;
+        return set(key) == null
+                && (lookup(key.name()) != null
+                        || names.contains(key.name())
+                        || (exported != null && exported.isBlank()));
+    }
+
+    /** Returns the elements of a list. A value on one line overrides elements with their own keys. */
+    List<String> list(ConfigKeys.Key key) {
+        String line = set(key);
+        List<String> elements = ConfigLists.elements(key, names, this::lookup).stream()
+                .flatMap(element -> ConfigLists.split(element).stream())
+                .toList();
+        // Some YAML sources also give a list of maps as one value in their own syntax.
+        if (line == null || (!elements.isEmpty() && line.contains("{"))) {
+            return elements;
+        }
+        List<String> items = ConfigLists.split(line);
+        if (!items.containsAll(elements)) {
+            warning(1510, key.name(), "is set as one value, which overrides the elements that have their own keys");
+        }
+        return items;
+    }
+
+    /** Returns the value as typed, even if it is blank, or null if there is none. */
     @Nullable
     String raw(ConfigKeys.Key key) {
-        String value = source.apply(key.name());
-        if (value != null && ConfigText.serviceLink(value)) {
+        String value = lookup(key.name());
+        boolean address = key.type() == ConfigKeys.Type.PEERS || key.type() == ConfigKeys.Type.ADDRESS;
+        if (value != null && !address && ConfigText.serviceLink(value)) {
             error(
                     1511,
                     key,
@@ -81,11 +124,16 @@ final class ConfigValues {
         return value;
     }
 
-    /** A set value, or null; a blank one counts as not set. */
+    /** Returns the value without quotes and comment, or null if it is blank or not set. */
     @Nullable
     String set(ConfigKeys.Key key) {
         String value = raw(key);
-        return value == null || value.isBlank() ? null : value.strip();
+        if (value == null) {
+            return null;
+        }
+        // In a list of several lines, a comment ends with its line.
+        String clean = PlainText.of(value.strip().contains("\n") ? value.replaceAll("(?m)(^|\\s)#.*$", "") : value);
+        return clean.isEmpty() ? null : clean;
     }
 
     /** A set value, or its default. */
@@ -99,8 +147,8 @@ final class ConfigValues {
         if (value == null) {
             return key.unset().under(preset);
         }
-        String word = value.toLowerCase(Locale.ROOT).replace('_', '-');
-        if (key.choices().contains(word)) {
+        String word = ConfigText.choice(value, key.choices());
+        if (word != null) {
             return word;
         }
         error(1502, key, "'" + ConfigText.shown(value) + "' is not one of " + String.join(", ", key.choices()));
@@ -121,11 +169,17 @@ final class ConfigValues {
     }
 
     long percent(ConfigKeys.Key key) {
-        return number(key, ConfigText::percent);
+        return number(key, text -> ConfigText.off(text) ? 0 : ConfigText.percent(text));
     }
 
     Duration duration(ConfigKeys.Key key) {
         return duration(key, ConfigText.duration(key.unset().under(preset)));
+    }
+
+    /** Returns a duration that can be switched off, or zero if it is off or not set. */
+    Duration durationOrNever(ConfigKeys.Key key) {
+        String value = set(key);
+        return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);
     }
 
     /** A duration with a default that depends on others. */

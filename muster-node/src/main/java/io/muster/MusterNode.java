@@ -349,7 +349,7 @@ public final class MusterNode implements AutoCloseable {
          * @return this builder
          */
         public Builder dataDirectory(Path directory) {
-            return property(StorageKeys.DATA_DIR.name(), directory.toString());
+            return property(StorageKeys.DATA_DIR.name(), ConfigPaths.text(directory));
         }
 
         /**

@@ -69,7 +69,8 @@ public final class ConfigFuzz {
 
     private static void check(MusterConfig.Problem problem) {
         assertTrue(problem.code().matches("MUSTER-15\\d\\d"), problem.code());
-        assertTrue(problem.key().startsWith("muster."), problem.key());
+        // A near miss is reported under the name that was typed.
+        assertTrue(problem.key().startsWith("muster.") || problem.code().equals("MUSTER-1501"), problem.key());
         assertFalse(problem.text().isBlank(), "says what is wrong");
         assertTrue(problem.text().length() < 1000, "and is never long");
     }

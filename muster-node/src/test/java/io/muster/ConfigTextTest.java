@@ -77,9 +77,9 @@ class ConfigTextTest {
     @ValueSource(
             strings = {
                 "",
-                "n1",
+                "9993",
                 "n1=",
-                "n1=h1",
+                "n1=$HOST:9993",
                 "=h1:9993",
                 "n 1=h1:9993",
                 "n1=h1:0",

@@ -260,12 +260,12 @@ class MusterConfigTest {
         "muster.election-timeout, 1000d, 1502",
         "muster.election-jitter, 2.5, 1502",
         "muster.node.port, 65536, 1502",
-        "muster.node.advertise, nowhere, 1502",
+        "muster.node.advertise, nowhere:x, 1502",
         "muster.node.host, [::1], 1502",
         "muster.node.host, h1:9993/x, 1502",
         "muster.node.id, a b, 1504",
-        "muster.node.labels, zone a, 1502",
-        "muster.node.labels, 'a,,b', 1502",
+        "muster.node.labels, zone*a, 1502",
+        "muster.node.labels, 'a,b!', 1502",
         "muster.peers, n1:9993=h, 1505",
         "muster.read.default, bounded, 1502",
         "muster.read.default, sometimes, 1502",
@@ -335,8 +335,8 @@ class MusterConfigTest {
 
     @Test
     void anEvenNumberOfVotersAndALateHeartbeatOnlyWarn() {
-        MusterConfig.Reading reading =
-                read("muster.peers", "n1=h1:1,n2=h2:1", "muster.node.id", "n1", "muster.heartbeat-interval", "2s");
+        MusterConfig.Reading reading = read(
+                "muster.peers", "n1=h1:9993,n2=h2:9993", "muster.node.id", "n1", "muster.heartbeat-interval", "2s");
         assertNotNull(reading.orThrow());
         assertEquals(
                 List.of("muster.heartbeat-interval", "muster.peers"),

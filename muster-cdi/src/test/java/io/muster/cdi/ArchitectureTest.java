@@ -191,7 +191,7 @@ class ArchitectureTest {
         JavaMethod accessor = value.getOwner().getMethod(value.getName());
         return accessor.getAccessesToSelf().stream()
                         .anyMatch(access ->
-                                !access.getOriginOwner().getSimpleName().equals("ConfigReader"))
+                                !access.getOriginOwner().getSimpleName().matches("ConfigReader|ConfigRules"))
                 || value.getAccessesToSelf().stream()
                         .map(JavaAccess::getOrigin)
                         .anyMatch(user -> !user.equals(accessor) && !user.isConstructor());

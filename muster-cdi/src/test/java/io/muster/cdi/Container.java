@@ -49,7 +49,9 @@ public final class Container implements AutoCloseable {
         all.put("muster.node.port", "0");
         all.put("muster.data.dir", "memory:");
         all.putAll(properties);
-        all.values().removeIf(String::isEmpty);
+        // An empty value unsets one of the defaults above.
+        all.entrySet()
+                .removeIf(entry -> entry.getValue().isEmpty() && !entry.getKey().equals("muster.peers"));
         URLClassLoader loader = new URLClassLoader(new URL[0], Container.class.getClassLoader());
         Config config = new SmallRyeConfigBuilder()
                 .withSources(new PropertiesConfigSource(all, "test", 500))

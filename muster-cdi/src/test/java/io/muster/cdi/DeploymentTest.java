@@ -150,6 +150,21 @@ class DeploymentTest {
     }
 
     @Test
+    void anEmptyPeerListIsSeenThroughMicroProfileConfig() {
+        List<String> problems = rejected(Map.of("muster.preset", "prod", "muster.peers", ""), FinalBean.class);
+        assertTrue(
+                problems.stream().anyMatch(p -> p.startsWith("MUSTER-1505 muster.peers: is empty")),
+                problems::toString);
+    }
+
+    @Test
+    void indexedPeersAreSeenThroughMicroProfileConfig() {
+        List<String> problems = rejected(
+                Map.of("muster.peers[0]", "n1=127.0.0.1:1", "muster.peers[1]", "n1=127.0.0.1:2"), FinalBean.class);
+        assertTrue(problems.stream().anyMatch(p -> p.contains("'n1' is listed twice")), problems::toString);
+    }
+
+    @Test
     void whatAPlainInstanceInjectsIsValidatedAtDeployment() {
         RuntimeException failure = assertThrows(
                 RuntimeException.class, () -> Container.of(InjectsMissing.class).close());

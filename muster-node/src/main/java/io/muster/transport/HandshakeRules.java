@@ -59,7 +59,7 @@ final class HandshakeRules {
                     "wire versions " + WireVersion.MIN + "-" + WireVersion.MAX + " of '" + me.nodeId() + "' and "
                             + theirs.versionMin() + "-" + theirs.versionMax() + " of '" + theirs.nodeId() + "'");
         }
-        if (!me.clusterName().equals(theirs.clusterName())) {
+        if (!plain(me.clusterName()).equals(plain(theirs.clusterName()))) {
             return new Refusal(
                     DisconnectReason.WRONG_CLUSTER,
                     "muster.cluster.name is '" + me.clusterName() + "' at '" + me.nodeId() + "' and '"
@@ -78,9 +78,20 @@ final class HandshakeRules {
             return new Refusal(
                     DisconnectReason.WRONG_CLUSTER,
                     "cluster id is " + me.cluster() + " at '" + me.nodeId() + "' and " + theirs.cluster() + " at '"
-                            + theirs.nodeId() + "': one of them has the data of another cluster");
+                            + theirs.nodeId()
+                            + "': they were first started with different muster.peers."
+                            + " To add a node to a"
+                            + " running cluster, empty its data directory and start it with"
+                            + " muster.bootstrap.join=true");
         }
         return identity(me, theirs);
+    }
+
+    /** A node with existing data sends its cluster name as typed, and a new node without quotes and comment. */
+    private static String plain(String clusterName) {
+        return clusterName
+                .replaceAll("\\s#.*|[\"'\u201c\u201d\u2018\u2019]", "")
+                .strip();
     }
 
     private static @Nullable Refusal identity(LocalNode me, Hello theirs) {

@@ -5,6 +5,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.Preset;
 import io.muster.StorageException;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDamagedException;
@@ -128,6 +129,7 @@ public record NodeStorage(
             LogDevice files = new MemoryDevice();
             SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
             new InitialEntries(log, snapshots, groups).write(origin.initialVoters(), false);
+            warnIfAlone(config, origin);
             return new NodeStorage(
                     () -> {}, files, log, origin.cluster(), NodeMetadataFile.inMemory(fresh), snapshots, null);
         }
@@ -162,6 +164,19 @@ public record NodeStorage(
 
         public static Origin joining(ClusterId cluster) {
             return new Origin(null, cluster);
+        }
+    }
+
+    private static void warnIfAlone(MusterConfig config, Origin origin) {
+        InitialVoters voters = origin.initialVoters();
+        if (config.preset() == Preset.PRODUCTION
+                && voters != null
+                && voters.ids().size() == 1) {
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-1510 muster.peers: node " + config.node().id() + " bootstraps a cluster of one, so its"
+                            + " data is not replicated. If it belongs to a larger cluster, stop it, empty its data"
+                            + " directory and set muster.peers");
         }
     }
 
@@ -225,6 +240,9 @@ public record NodeStorage(
                         + ". Start with an empty one, and the leader readmits this node");
             }
             first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
+            if (empty && !metadata.joins()) {
+                warnIfAlone(directory.choice.config(), origin);
+            }
             // without a log these are other data than those that anybody has met
             NodeMetadata next = next(metadata, empty, directory.choice.random());
             directory.metadata.write(next.ofWitness(witness));

@@ -87,7 +87,8 @@ final class BeanKeys {
     Optional<Consistency> level(String method) {
         return value(method, "consistency", text -> {
             try {
-                return Consistency.valueOf(text.strip().toUpperCase(Locale.ROOT));
+                return Consistency.valueOf(
+                        text.replaceAll("\\s#.*|[\"']", "").strip().toUpperCase(Locale.ROOT));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         "'" + text + "' is not a consistency level. Use one of " + List.of(Consistency.values()), e);
