@@ -442,6 +442,8 @@
         </property>
       </activation>
       <properties>
+        <!-- The command that a failed test prints must run that test, also if it is a deep one. -->
+        <test.excluded.tags/>
         <test.output.to.file>false</test.output.to.file>
       </properties>
     </profile>

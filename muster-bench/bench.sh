@@ -5,6 +5,7 @@
 #   bench.sh state [GiB]         time to write, fetch and restore a state larger than the heap
 #   bench.sh simulator [seconds] simulated seconds per second on one core
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
+#   bench.sh divergence          write throughput with and without the comparison of replicas
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -23,6 +24,7 @@ fi
 program=WriteBenchmark
 if [ "${1:-}" = recovery ]; then program=RecoveryBenchmark; shift; fi
 if [ "${1:-}" = groups ]; then program=GroupsBenchmark; shift; fi
+if [ "${1:-}" = divergence ]; then program=DivergenceBenchmark; shift; fi
 heap=()
 if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
 exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"

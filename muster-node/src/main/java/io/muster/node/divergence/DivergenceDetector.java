@@ -15,7 +15,9 @@ import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,8 @@ public final class DivergenceDetector {
     private final StateDonor donor;
 
     private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
+    // The peers that differed when they were compared last.
+    private final Set<Long> dissenters = new TreeSet<>();
     private Payload encodedMembers = Payload.EMPTY;
     private Membership members = Membership.NONE;
     private @Nullable StateRepair repair;
@@ -80,6 +84,7 @@ public final class DivergenceDetector {
     /** Starts over, because a snapshot has replaced the state. */
     public void onRestored(long logMillis) {
         history.restart(logMillis);
+        dissenters.clear();
         repair = null;
         quarantined = false;
         difference = null;
@@ -189,7 +194,7 @@ public final class DivergenceDetector {
     private void compare(CheckpointHistory.Own own) {
         Checkpoint mine = own.checkpoint();
         Map<Long, Checkpoint> differing = new TreeMap<>();
-        int agreeing = 0;
+
         for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
             Checkpoint theirs = each.getValue().get(mine.index());
             if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
@@ -198,13 +203,15 @@ public final class DivergenceDetector {
                 if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
                     differing.put(each.getKey(), theirs);
                 }
-            } else if (theirs != null && mine.stateAgrees(theirs)) {
-                agreeing++;
+            } else if (theirs != null && mine.stateAgrees(theirs) && mine.index() >= differsAt) {
+                dissenters.remove(each.getKey());
             }
         }
+        dissenters.retainAll(reports.keySet());
+        dissenters.addAll(differing.keySet());
         if (!differing.isEmpty()) {
             onDifference(own, differing);
-        } else if (agreeing == reports.size() && mine.index() >= differsAt) {
+        } else if (dissenters.isEmpty()) {
             difference = null;
         }
     }
