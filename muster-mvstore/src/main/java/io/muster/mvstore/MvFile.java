@@ -1,6 +1,13 @@
 package io.muster.mvstore;
 
-import io.muster.log.FileDevice;
+import io.muster.log.LogDamagedException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Objects;
+import java.io.UncheckedIOException;
+import java.util.function.Function;
+import org.h2.mvstore.DataUtils;
+import org.jspecify.annotations.Nullable;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogOwner;
 import java.nio.file.Files;
@@ -12,7 +19,10 @@ import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.LongDataType;
 import org.h2.mvstore.type.StringDataType;
 
-/** Opens a node's MVStore files and checks their owner, which is stored in the map {@code owner}. */
+/**
+ * An open MVStore file of a node. It checks the owner, which is stored in the map {@code owner}, and refuses a file that
+ * is older than its {@link ForcedVersion}.
+ */
 final class MvFile {
     static final MVMap.Builder<Long, byte[]> BY_NUMBER =
             new MVMap.Builder<Long, byte[]>().keyType(LongDataType.INSTANCE).valueType(ByteArrayDataType.INSTANCE);
@@ -21,61 +31,165 @@ final class MvFile {
 
     private static final int CACHE_MEGABYTES = 16;
 
-    private MvFile() {}
+    private static final System.Logger LOG = System.getLogger(MvFile.class.getPackageName());
+
+    private final MVStore store;
+    /** Null until the content has been read: a version that cannot be read must not be recorded. */
+    private @Nullable ForcedVersion forced;
+
+    private MvFile(MVStore store) {
+        this.store = store;
+    }
 
     /**
-     * Opens a file, or makes it. Nothing is committed there but by {@link #force}.
+     * Opens or creates a file and reads its content. A torn last commit is removed. Only {@link #force} commits.
      *
-     * @throws LogFailedException if it belongs to another node, or cannot be used
+     * @param reader reads and checks the content without committing; it may be called twice
+     * @throws LogFailedException if the file belongs to another node or cannot be used
+     * @throws LogDamagedException if fsynced data is damaged or missing
      */
-    static MVStore open(Path directory, String name, LogOwner owner) {
-        Path file = directory.resolve(name);
-        boolean fresh = !Files.exists(file);
-        MVStore store;
+    static <T> T open(Path directory, String name, LogOwner owner, Function<MvFile, T> reader) {
+        Path path = directory.resolve(name);
         try {
-            store = new MVStore.Builder()
-                    .fileName(file.toString())
+            long version = ForcedVersion.read(path);
+            if (version > 0 && (Files.notExists(path) || Files.size(path) == 0)) {
+                throw new LogDamagedException(
+                        name, 0, 0, "the file is missing or empty, but version " + version + " was fsynced");
+            }
+            try {
+                return read(directory, name, owner, version, reader);
+            } catch (LogDamagedException damage) {
+                TornCommit torn = new TornCommit(path);
+                if (version <= 0 || !torn.cut(version)) {
+                    throw damage;
+                }
+                try {
+                    T content = read(directory, name, owner, version, reader);
+                    LOG.log(
+                            System.Logger.Level.INFO,
+                            path + ": recovered version " + version + ", the last one that was fsynced");
+                    return content;
+                } catch (LogDamagedException again) {
+                    torn.undo();
+                    throw damage;
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new LogFailedException(name, 0, "cannot open it", e);
+        }
+    }
+
+    private static <T> T read(Path directory, String name, LogOwner owner, long version, Function<MvFile, T> reader)
+            throws IOException {
+        MvFile file = new MvFile(openStore(directory, name));
+        boolean opened = false;
+        try {
+            T content = file.check(name, owner, version, reader);
+            // a killed process may have left a complete commit that is not on the disk yet
+            file.store.commit();
+            file.store.sync();
+            file.forced = ForcedVersion.open(directory, name, file.version());
+            opened = true;
+            return content;
+        } catch (MVStoreException e) {
+            throw new LogFailedException(name, 0, "cannot write it", e);
+        } finally {
+            if (!opened) {
+                file.abort();
+            }
+        }
+    }
+
+    private static MVStore openStore(Path directory, String name) {
+        try {
+            MVStore store = new MVStore.Builder()
+                    .fileName(directory.resolve(name).toString())
                     .autoCommitDisabled()
-                    // else it commits by itself in the middle of a unit that is large
+                    // otherwise it commits in the middle of a large write batch
                     .autoCommitBufferSize(0)
                     .cacheSize(CACHE_MEGABYTES)
                     .open();
-        } catch (MVStoreException e) {
-            throw new LogFailedException(name, 0, "cannot open it", e);
-        }
-        try {
-            claim(store, name, owner);
-            if (fresh) {
-                // the name of the file must be as durable as what stands in it
-                new FileDevice(directory).forceDirectory("");
-            }
+            // Every commit is fsynced, so freed space can be reused at once instead of after 45 seconds.
+            store.setRetentionTime(0);
             return store;
-        } catch (MVStoreException e) {
-            store.closeImmediately();
-            throw new LogFailedException(name, 0, "cannot read its owner", e);
         } catch (RuntimeException e) {
-            store.closeImmediately();
-            throw e;
+            throw unreadable(name, e);
         }
     }
 
-    private static void claim(MVStore store, String name, LogOwner owner) {
-        MVMap<String, String> whose = store.openMap("owner", OWNER);
-        String claimed = "node " + owner.nodeId() + " of cluster " + owner.clusterId();
-        String found = whose.putIfAbsent("owner", claimed);
-        if (found == null) {
-            force(store);
-        } else if (!found.equals(claimed)) {
-            throw new LogFailedException(name, 0, "it belongs to " + found + ", not to " + claimed, null);
+    private <T> T check(String name, LogOwner owner, long version, Function<MvFile, T> reader) {
+        try {
+            if (version() < version) {
+                throw new LogDamagedException(
+                        name,
+                        0,
+                        0,
+                        "the newest readable version is " + version() + ", but version " + version + " was fsynced");
+            }
+            String claimed = "node " + owner.nodeId() + " of cluster " + owner.clusterId();
+            String found = store.openMap("owner", OWNER).putIfAbsent("owner", claimed);
+            if (found != null && !found.equals(claimed)) {
+                throw new LogFailedException(name, 0, "it belongs to " + found + ", not to " + claimed, null);
+            }
+            return reader.apply(this);
+        } catch (LogFailedException | LogDamagedException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw unreadable(name, e);
         }
+    }
+
+    /** Tells a file that cannot be accessed from one with invalid content, on which MVStore fails in many ways. */
+    private static RuntimeException unreadable(String name, RuntimeException e) {
+        boolean locked = e instanceof MVStoreException known && known.getErrorCode() == DataUtils.ERROR_FILE_LOCKED;
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (locked || (cause instanceof IOException && !(cause instanceof EOFException))) {
+                return new LogFailedException(name, 0, "cannot open it", e);
+            }
+        }
+        LogDamagedException damage = new LogDamagedException(name, 0, 0, "the content is invalid: " + e);
+        damage.initCause(e);
+        return damage;
+    }
+
+    MVStore store() {
+        return store;
+    }
+
+    private long version() {
+        return store.getFileStore().lastChunkVersion();
     }
 
     /**
-     * Commits all changes as one version. Forced each time: the next commit may write over what this one has freed, so
-     * a power loss must not bring back the version before it.
+     * Commits all changes as one version, fsyncs it and records it. Every commit is fsynced, because the next one may
+     * overwrite what this one has freed.
      */
-    static void force(MVStore store) {
+    void force() {
         store.commit();
         store.sync();
+        try {
+            Objects.requireNonNull(forced).advance(version());
+        } catch (IOException e) {
+            throw DataUtils.newMVStoreException(
+                    DataUtils.ERROR_WRITING_FAILED, "cannot record the fsynced version: {0}", e.toString(), e);
+        }
+    }
+
+    /** Commits and closes the file. */
+    void close() {
+        try {
+            force();
+            store.close();
+        } finally {
+            abort();
+        }
+    }
+
+    /** Closes the file without writing to it. */
+    void abort() {
+        store.closeImmediately();
+        if (forced != null) {
+            forced.close();
+        }
     }
 }

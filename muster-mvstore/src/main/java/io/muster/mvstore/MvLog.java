@@ -35,6 +35,10 @@ final class MvLog implements LogStore {
     private static final int FILL_PERCENT = 50;
     private static final int REWRITE_BYTES = 1 << 20;
 
+    /** Commits between two compactions. Without them, each full page would keep the whole chunk that contains it. */
+    private static final int COMMITS_PER_COMPACTION = 64;
+
+    private final MvFile file;
     private final MVStore store;
     private final MVMap<Integer, byte[]> heads;
     private final TreeMap<Integer, MvGroup> groups = new TreeMap<>();
@@ -45,8 +49,9 @@ final class MvLog implements LogStore {
     private boolean closed;
     private volatile LogStats stats = LogStats.ZERO;
 
-    private MvLog(MVStore store) {
-        this.store = store;
+    private MvLog(MvFile file) {
+        this.file = file;
+        this.store = file.store();
         this.heads = store.openMap("heads", MvGroup.HEADS);
     }
 
@@ -57,18 +62,11 @@ final class MvLog implements LogStore {
      * @throws LogDamagedException if an entry is damaged or missing
      */
     static MvLog open(Path directory, LogOwner owner) {
-        MVStore store = MvFile.open(directory, NAME, owner);
-        try {
-            MvLog log = new MvLog(store);
+        return MvFile.open(directory, NAME, owner, file -> {
+            MvLog log = new MvLog(file);
             log.heads.keyIterator(null).forEachRemaining(group -> log.groups.put(group, log.find(group)));
             return log;
-        } catch (MVStoreException e) {
-            store.closeImmediately();
-            throw failed("cannot read the log", e);
-        } catch (RuntimeException e) {
-            store.closeImmediately();
-            throw e;
-        }
+        });
     }
 
     private MvGroup find(int group) {
@@ -164,7 +162,10 @@ final class MvLog implements LogStore {
     @Override
     public void force() {
         guarded("fsync failed", () -> {
-            MvFile.force(store);
+            if (stats.forces() % COMMITS_PER_COMPACTION == COMMITS_PER_COMPACTION - 1) {
+                store.compact(FILL_PERCENT, REWRITE_BYTES);
+            }
+            file.force();
             add(new LogStats(0, 0, 0, 0, 0, 1, 0, 0, 0));
         });
     }
@@ -192,7 +193,7 @@ final class MvLog implements LogStore {
         return span[0];
     }
 
-    /** A commit proves itself by its checksum; this one saves what {@link #prepare} has done since. */
+    /** Every fsync is already recorded outside the store; this one saves the changes of {@link #prepare}. */
     @Override
     public void mark() {
         force();
@@ -245,11 +246,10 @@ final class MvLog implements LogStore {
             }
             closed = true;
             if (failure != null) {
-                store.closeImmediately();
+                file.abort();
                 return;
             }
-            MvFile.force(store);
-            store.close();
+            file.close();
         } catch (MVStoreException e) {
             throw failed("cannot close the log", e);
         } finally {

@@ -1,7 +1,6 @@
 package io.muster.mvstore;
 
 import io.muster.log.FileDevice;
-import io.muster.log.LogFailedException;
 import io.muster.log.LogOwner;
 import io.muster.log.NoSpaceException;
 import io.muster.raft.EntryId;
@@ -60,6 +59,7 @@ final class MvSnapshots implements SnapshotStore {
     private static final long ROOM_MIN = 4L * CHUNKS_PER_FORCE * CHUNK_BYTES_MAX;
 
     private final FileDevice directory;
+    private final MvFile file;
     private final MVStore store;
     private final MVMap<String, byte[]> heads;
     private final HeldSnapshots snapshots = new HeldSnapshots(this::delete);
@@ -71,36 +71,28 @@ final class MvSnapshots implements SnapshotStore {
 
     private long names;
 
-    private MvSnapshots(Path directory, MVStore store) {
+    private MvSnapshots(Path directory, MvFile file) {
         this.directory = new FileDevice(directory);
-        this.store = store;
-        // the wait is for disks that get a commit later; here each is forced, and room is needed by the next snapshot
-        store.setRetentionTime(0);
+        this.file = file;
+        this.store = file.store();
         this.heads = store.openMap("heads", HEADS);
     }
 
     /**
      * Opens the snapshots of a directory, or makes a file for them.
      *
-     * @throws LogFailedException if they belong to another node, or the file cannot be used
+     * @throws io.muster.log.LogFailedException if they belong to another node, or the file cannot be used
      * @throws io.muster.log.LogDamagedException if it cannot be told what is there
      */
     static MvSnapshots open(Path directory, LogOwner owner) {
-        MVStore store = MvFile.open(directory, NAME, owner);
-        try {
-            MvSnapshots opened = new MvSnapshots(directory, store);
-            store.getMapNames().stream()
+        return MvFile.open(directory, NAME, owner, file -> {
+            MvSnapshots opened = new MvSnapshots(directory, file);
+            file.store().getMapNames().stream()
                     .filter(name -> name.startsWith(CHUNKS))
                     .sorted(Comparator.comparingLong(MvSnapshots::numberOf))
                     .forEach(opened::find);
             return opened;
-        } catch (MVStoreException e) {
-            store.closeImmediately();
-            throw new LogFailedException(NAME, 0, "cannot read the snapshots", e);
-        } catch (RuntimeException e) {
-            store.closeImmediately();
-            throw e;
-        }
+        });
     }
 
     private static long numberOf(String name) {
@@ -157,10 +149,10 @@ final class MvSnapshots implements SnapshotStore {
 
     private void commit() {
         try {
-            MvFile.force(store);
+            file.force();
         } catch (MVStoreException e) {
             // nobody knows what is on the disk now, so nothing may be written over
-            store.closeImmediately();
+            file.abort();
             throw e;
         }
     }
@@ -303,9 +295,10 @@ final class MvSnapshots implements SnapshotStore {
     @Override
     public void close() {
         change(() -> {
-            if (!store.isClosed()) {
-                commit();
-                store.close();
+            if (store.isClosed()) {
+                file.abort();
+            } else {
+                file.close();
             }
         });
     }

@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * A {@link Storage} that keeps a node's log in {@code log.mv} and its snapshots in {@code snapshots.mv}, two H2 MVStore
- * files in the data directory. The identity and node metadata remain plain files next to them.
+ * files in the data directory. Each has a {@code .forced} file with its last fsynced version, so that a damaged
+ * store is refused instead of opening at an older version. The identity and node metadata remain plain files.
  *
  * <pre>{@code
  * MusterNode.builder().storage(new MvStorage())
