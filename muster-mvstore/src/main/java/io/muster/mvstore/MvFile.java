@@ -1,27 +1,27 @@
 package io.muster.mvstore;
 
 import io.muster.log.LogDamagedException;
-import java.io.EOFException;
-import java.io.IOException;
-import java.util.Objects;
-import java.io.UncheckedIOException;
-import java.util.function.Function;
-import org.h2.mvstore.DataUtils;
-import org.jspecify.annotations.Nullable;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogOwner;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Function;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.LongDataType;
 import org.h2.mvstore.type.StringDataType;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An open MVStore file of a node. It checks the owner, which is stored in the map {@code owner}, and refuses a file that
- * is older than its {@link ForcedVersion}.
+ * An open MVStore file of a node. It checks the owner, which is stored in the map {@code owner}, and refuses a file
+ * that is older than its {@link ForcedVersion}.
  */
 final class MvFile {
     static final MVMap.Builder<Long, byte[]> BY_NUMBER =
@@ -85,8 +85,11 @@ final class MvFile {
         boolean opened = false;
         try {
             T content = file.check(name, owner, version, reader);
+            if (file.version() == 0) {
+                // the owner of a new file
+                file.store.commit();
+            }
             // a killed process may have left a complete commit that is not on the disk yet
-            file.store.commit();
             file.store.sync();
             file.forced = ForcedVersion.open(directory, name, file.version());
             opened = true;

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,7 @@ final class MvRecoveryTest {
     }
 
     @Test
+    @Tag("deep")
     void theFileStaysProportionalToTheLog() throws IOException {
         try (LogStore log = open()) {
             append(log, 1, 2_000, 1_000);

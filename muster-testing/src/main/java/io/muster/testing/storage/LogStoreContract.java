@@ -16,6 +16,7 @@ import io.muster.raft.HardState;
 import io.muster.raft.Restored;
 import io.muster.raft.TermRuns;
 import io.muster.raft.Write;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -361,6 +362,19 @@ public abstract class LogStoreContract extends LogRules {
                 assertEquals(Entries.of(11, last, 1, 900), next.read(1, 11, 99, Long.MAX_VALUE));
             }
         }
+    }
+
+    /** A log that silently opens in an earlier state can erase acknowledged writes on every node. */
+    @Test
+    void aDamagedLogIsRefusedOrComplete() throws IOException {
+        assumeTrue(outlivesTheProcess(), "the log is not persistent");
+        LogDamageCheck.of(temp, directory -> open(directory, OWNER)).flipBits();
+    }
+
+    @Test
+    void aTruncatedLogIsRefusedOrComplete() throws IOException {
+        assumeTrue(outlivesTheProcess(), "the log is not persistent");
+        LogDamageCheck.of(temp, directory -> open(directory, OWNER)).truncateFiles();
     }
 
     @Test
