@@ -40,4 +40,14 @@ public @interface Write {
      * {@code NotLeaderException}.
      */
     boolean forward() default true;
+
+    /**
+     * Whether an exception restores the state that the bean, and the replicated beans that it calls, had before the
+     * command. By default, changes made before an exception are kept.
+     *
+     * <p>Every replica encodes the whole state of these beans before each call, so the cost grows with the state, not
+     * with the change. Only the method that the caller invokes counts, not a nested write. Do not change this value on
+     * a method that has been called, because replaying its log entries would give another state.
+     */
+    boolean rollback() default false;
 }

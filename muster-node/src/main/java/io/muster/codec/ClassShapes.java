@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The part of {@link ShapeBuilder} that builds shapes for application classes: records, sealed types and plain classes.
@@ -34,11 +35,12 @@ final class ClassShapes {
                 String path = place.into(raw.getSimpleName() + "." + component.getName(), "")
                         .path();
                 members.add(new Members.Member(
-                        component.getName(),
+                        Names.of(component.getName(), component),
                         Access.getter(component.getAccessor()),
                         null,
                         builder.shape(component.getGenericType(), type, path)));
             }
+            checkNames(raw, members, place);
             Class<?>[] parameters =
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
             shape.complete(members, Access.maker(raw.getDeclaredConstructor(parameters)));
@@ -75,7 +77,10 @@ final class ClassShapes {
             for (OwnedField owned : OwnedField.of(type, place, f -> true, builder)) {
                 Field field = owned.field();
                 members.add(new Members.Member(
-                        field.getName(), Access.getter(field), Access.setter(field), owned.shape(builder, place)));
+                        Names.of(field.getName(), field),
+                        Access.getter(field),
+                        Access.setter(field),
+                        owned.shape(builder, place)));
             }
             // The JVM promises no order of fields; this one is the same everywhere.
             members.sort(Comparator.comparing(Members.Member::name));
@@ -89,11 +94,18 @@ final class ClassShapes {
                             "Rename one");
                 }
             }
+            checkNames(raw, members, place);
+            members.sort(Comparator.comparing(member -> member.names().stored()));
             shape.complete(members, Access.maker(constructor));
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         }
         return shape;
+    }
+
+    private void checkNames(Class<?> raw, List<Members.Member> members, Place place) {
+        Names.check(
+                members.stream().map(Members.Member::names).toList(), RemovedMembers.droppedBy(raw), builder, place);
     }
 
     private Shape<Object> closed(Class<?> raw, Place place) {
@@ -118,6 +130,7 @@ final class ClassShapes {
                         "Rename one: the encoding identifies them by name");
             }
         }
+        Names.check(variants.keySet().stream().map(Names::of).toList(), Set.of(), builder, place);
         shape.complete(variants);
         return shape;
     }

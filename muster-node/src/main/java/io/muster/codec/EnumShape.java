@@ -1,8 +1,10 @@
 package io.muster.codec;
 
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Encodes enum constants by name, so that inserting a constant does not affect the others. */
 @SuppressWarnings("EnumOrdinal") // an index into our own arrays, never written
@@ -12,15 +14,23 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
     private final byte[][] packedNames;
     private final long[] digests;
 
-    EnumShape(Class<E> type) {
+    EnumShape(Class<E> type, ShapeBuilder builder, Place place) {
         this.type = type;
         E[] constants = type.getEnumConstants();
         packedNames = new byte[constants.length][];
         digests = new long[constants.length];
+        Map<String, Names> declared = new TreeMap<>();
+        for (Field field : type.getDeclaredFields()) {
+            if (field.isEnumConstant()) {
+                declared.put(field.getName(), Names.of(field.getName(), field));
+            }
+        }
+        Names.check(declared.values(), Set.of(), builder, place);
         for (E constant : constants) {
-            byName.put(constant.name(), constant);
-            packedNames[constant.ordinal()] = Members.packed(constant.name());
-            digests[constant.ordinal()] = Digests.of(constant.name());
+            Names names = declared.getOrDefault(constant.name(), Names.of(constant.name()));
+            names.accepted().forEach(name -> byName.put(name, constant));
+            packedNames[constant.ordinal()] = Members.packed(names.stored());
+            digests[constant.ordinal()] = Digests.of(names.stored());
         }
     }
 
@@ -38,7 +48,8 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
         String name = in.string();
         E constant = byName.get(name);
         if (constant == null) {
-            throw in.malformed("no constant " + name + " in " + type.getSimpleName());
+            throw in.malformed("no constant " + name + " in " + type.getSimpleName()
+                    + ". If it was renamed, add @Formerly(\"" + name + "\") to the new constant; otherwise restore it");
         }
         return constant;
     }

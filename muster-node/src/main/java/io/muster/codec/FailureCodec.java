@@ -3,6 +3,7 @@ package io.muster.codec;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.Deque;
 import java.util.HashMap;
@@ -44,6 +45,9 @@ public final class FailureCodec {
 
     /** The same for all methods, so looked into once. */
     private static final Map<String, FailureType> COMMON_TYPES = common();
+
+    /** The key of the status among the fields. No field has this name, so earlier releases skip it. */
+    private static final String STATUS = "#status";
 
     private final Map<String, FailureType> registry;
     private final List<CodecProblem> problems;
@@ -92,6 +96,16 @@ public final class FailureCodec {
      * @param thrown the exception
      */
     public byte[] encode(Throwable thrown) {
+        return encode(thrown, 0);
+    }
+
+    /**
+     * Encodes an exception together with its HTTP status.
+     *
+     * @param thrown the exception
+     * @param status the status, or 0 for none
+     */
+    public byte[] encode(Throwable thrown, int status) {
         Packer out = new Packer(256);
         out.tuple(3);
         out.string(FailureText.className(thrown));
@@ -103,12 +117,44 @@ public final class FailureCodec {
         }
         FailureType type = typeOf(thrown);
         byte[] fields = type == null ? null : type.encodeFields(thrown);
-        if (fields == null) {
+        if (status != 0) {
+            byte[] map = fields == null ? new byte[] {(byte) 0x80} : fields;
+            Unpacker in = new Unpacker(map);
+            out.map(in.map() + 1);
+            out.string(STATUS);
+            out.integer(status);
+            out.raw(Arrays.copyOfRange(map, (int) in.position(), map.length));
+            out.end();
+        } else if (fields == null) {
             out.nil();
         } else {
             out.raw(fields);
         }
         return out.toByteArray();
+    }
+
+    /**
+     * The part of an encoded exception that needs no registered class.
+     *
+     * @param className binary name of its class
+     * @param message its message
+     * @param status its stored HTTP status, or 0
+     */
+    public record Summary(String className, @Nullable String message, int status) {}
+
+    /**
+     * Reads the summary of an exception.
+     *
+     * @param bytes what {@link #encode} returned
+     * @throws MalformedValueException if they are not an exception
+     */
+    public static Summary summary(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
+        in.tuple(3);
+        String className = in.string();
+        String message = in.nil() ? null : in.string();
+        boolean hasStatus = !in.nil() && in.map() > 0 && in.string().equals(STATUS);
+        return new Summary(className, message, hasStatus ? (int) in.integer() : 0);
     }
 
     /**

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The preferred constructor is the one that takes the most fields among those whose parameters all match a field by
  * name and type, are named {@code message}, or are the cause. The fallbacks are {@code (String, Throwable)},
- * {@code (String)} and {@code ()}, in that order. The remaining fields are set afterwards.
+ * {@code (String)} and {@code ()}, in that order. The remaining fields are set afterwards. If no constructor reproduces
+ * the message, {@link FailureCopy} restores it.
  */
 final class FailureType {
     private static final int MESSAGE = -1;
@@ -58,7 +59,7 @@ final class FailureType {
                 if (sound) {
                     String name = owned.field().getName();
                     members.add(new Members.Member(
-                            name, Access.getter(owned.field()), Access.setter(owned.field()), shape));
+                            Names.of(name), Access.getter(owned.field()), Access.setter(owned.field()), shape));
                     types.add(owned.field().getType());
                 }
             }
@@ -73,7 +74,7 @@ final class FailureType {
                     "no constructor can rebuild it, so it will arrive as ApplicationFailedException",
                     "Add (String), or one whose parameters are named like the fields, compiled with -parameters"));
         }
-        return new FailureType(type, new Members(type.getSimpleName(), members), rebuilders);
+        return new FailureType(type, new Members(type.getSimpleName(), members, null), rebuilders);
     }
 
     private static List<Rebuilder> rebuilders(Class<?> type, List<Members.Member> members, List<Class<?>> types) {
@@ -191,7 +192,8 @@ final class FailureType {
             }
             first = first == null ? made : first;
         }
-        return first;
+        Throwable copy = first == null ? null : FailureCopy.withMessage(first, message);
+        return copy != null && Objects.equals(FailureText.message(copy), message) ? copy : first;
     }
 
     private @Nullable Throwable make(

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +28,22 @@ public final class LiveState {
 
     private final List<StateField> fields;
     private final Map<String, Integer> indexes = new HashMap<>();
+    private final RemovedMembers removed;
     private final Object instance;
     private final @Nullable Object[] made;
     private final byte[] blank;
 
-    LiveState(List<StateField> fields, Object instance) {
+    LiveState(List<StateField> fields, Object instance, RemovedMembers removed) {
         this.fields = fields;
+        this.removed = removed;
         this.instance = instance;
         this.made = new @Nullable Object[fields.size()];
         for (int i = 0; i < made.length; i++) {
-            indexes.put(fields.get(i).id(), i);
+            for (String owner : fields.get(i).owner().accepted()) {
+                for (String name : fields.get(i).names().accepted()) {
+                    indexes.put(owner + "." + name, i);
+                }
+            }
             made[i] = fields.get(i).value(instance);
         }
         // through a stream, since what an object starts with may be a large array
@@ -57,7 +64,7 @@ public final class LiveState {
         // depth counts from each field, as it does for arguments and digests
         out.tuple(fields.size());
         for (StateField field : fields) {
-            out.string(field.id());
+            out.string(field.storedId());
         }
         out.beExact();
         for (int i = 0; i < made.length; i++) {
@@ -72,7 +79,7 @@ public final class LiveState {
     /**
      * Replaces the state by what {@link #write} has written, perhaps in another version of the class. A class may have
      * been renamed, or a field have moved to a parent: then it is known by its name alone, if that leaves no doubt.
-     * Fields that have gone since are skipped.
+     * {@link RemovedMembers} decides about fields that no longer exist.
      *
      * @param in where from
      * @throws MalformedValueException if it is no state of this class; the object is of no use then
@@ -98,7 +105,9 @@ public final class LiveState {
             throw in.malformed("a field occurs twice: " + ids);
         }
         in.beExact();
-        for (int place : places(ids)) {
+        int[] places = places(ids);
+        checkComplete(in, ids, places);
+        for (int place : places) {
             if (place == NONE) {
                 in.skip();
             } else {
@@ -107,25 +116,57 @@ public final class LiveState {
         }
     }
 
-    /** Which field each of the ids means; those without one have gone. */
-    private int[] places(List<String> ids) {
-        Map<String, Integer> strange = new HashMap<>();
-        Map<String, Integer> missing = new HashMap<>();
-        for (int i = 0; i < ids.size(); i++) {
-            if (!indexes.containsKey(ids.get(i))) {
-                strange.merge(name(ids.get(i)), i, (one, other) -> NONE);
+    private void checkComplete(Unpacker in, List<String> ids, int[] places) {
+        List<String> unknown = new ArrayList<>();
+        boolean[] seen = new boolean[fields.size()];
+        for (int i = 0; i < places.length; i++) {
+            if (places[i] == NONE) {
+                String name = name(ids.get(i));
+                boolean ambiguous = fields.stream()
+                        .anyMatch(field -> field.names().accepted().contains(name));
+                removed.collect(ambiguous ? ids.get(i) : name, unknown);
+            } else if (seen[places[i]]) {
+                throw in.malformed("two stored fields belong to "
+                        + fields.get(places[i]).names().current() + ": " + ids
+                        + ". Remove one name from its @Formerly");
+            } else {
+                seen[places[i]] = true;
             }
         }
-        indexes.forEach((id, index) -> {
-            if (!ids.contains(id)) {
-                missing.merge(name(id), index, (one, other) -> NONE);
+        List<String> added = new ArrayList<>();
+        for (int i = 0; i < seen.length; i++) {
+            if (!seen[i]) {
+                added.add(fields.get(i).names().current());
             }
-        });
+        }
+        removed.check(in, unknown, added);
+    }
+
+    /** Returns the index of the field for each id, or {@link #NONE} if there is no such field. */
+    private int[] places(List<String> ids) {
+        Map<String, Integer> unmatchedIds = new HashMap<>();
+        Set<Integer> matched = new HashSet<>();
+        for (int i = 0; i < ids.size(); i++) {
+            Integer index = indexes.get(ids.get(i));
+            if (index == null) {
+                unmatchedIds.merge(name(ids.get(i)), i, (one, other) -> NONE);
+            } else {
+                matched.add(index);
+            }
+        }
+        Map<String, Integer> unmatchedFields = new HashMap<>();
+        for (int i = 0; i < fields.size(); i++) {
+            if (!matched.contains(i)) {
+                for (String name : fields.get(i).names().accepted()) {
+                    unmatchedFields.merge(name, i, (one, other) -> NONE);
+                }
+            }
+        }
         int[] places = new int[ids.size()];
         for (int i = 0; i < places.length; i++) {
             String id = ids.get(i);
-            boolean alone = strange.getOrDefault(name(id), NONE) == i;
-            places[i] = indexes.getOrDefault(id, alone ? missing.getOrDefault(name(id), NONE) : NONE);
+            boolean alone = unmatchedIds.getOrDefault(name(id), NONE) == i;
+            places[i] = indexes.getOrDefault(id, alone ? unmatchedFields.getOrDefault(name(id), NONE) : NONE);
         }
         return places;
     }

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,18 @@ final class Members {
     private final Member[] list;
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    /** A member's name, accessors and shape. */
+    /** Null if unknown members are skipped silently, as those of exceptions are. */
+    private final @Nullable RemovedMembers removed;
+
+    /** A member's names, accessors and shape. */
     record Member(
-            String name, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
-        Member(String name, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
-            this(name, new Packed(Members.packed(name), Digests.of(name)), getter, setter, shape);
+            Names names, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
+        Member(Names names, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
+            this(names, new Packed(Members.packed(names.stored()), Digests.of(names.stored())), getter, setter, shape);
+        }
+
+        String name() {
+            return names.current();
         }
     }
 
@@ -24,11 +32,14 @@ final class Members {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Packed(byte[] bytes, long digest) {}
 
-    Members(String owner, List<Member> members) {
+    Members(String owner, List<Member> members, @Nullable RemovedMembers removed) {
         this.owner = owner;
+        this.removed = removed;
         this.list = members.toArray(Member[]::new);
         for (int i = 0; i < list.length; i++) {
-            indexes.put(list[i].name(), i);
+            for (String name : list[i].names().accepted()) {
+                indexes.put(name, i);
+            }
         }
     }
 
@@ -86,7 +97,7 @@ final class Members {
     }
 
     /**
-     * Reads all parts that the bytes hold and skips those that we do not know.
+     * Reads all members in the bytes; {@link RemovedMembers} decides about unknown ones.
      *
      * @param made an instance as its constructor made it, if there is one; its collections are filled
      * @return one value per member; what the bytes do not mention is as it was made, else zero, null or empty
@@ -96,9 +107,16 @@ final class Members {
         @Nullable Object[] values = new @Nullable Object[list.length];
         boolean[] seen = new boolean[list.length];
         int pairs = in.map();
+        List<String> unknown = null;
         for (int i = 0; i < pairs; i++) {
-            int index = next(in, i);
+            // The members are usually in our own order, and comparing bytes avoids decoding the name.
+            String name = i < list.length && in.skips(list[i].packed().bytes()) ? null : in.string();
+            int index = name == null ? i : indexes.getOrDefault(name, -1);
             if (index < 0) {
+                if (removed != null && name != null) {
+                    unknown = unknown == null ? new ArrayList<>() : unknown;
+                    removed.collect(name, unknown);
+                }
                 in.skip();
             } else if (seen[index]) {
                 throw in.malformed(owner + "." + list[index].name() + " occurs twice");
@@ -110,6 +128,9 @@ final class Members {
             }
         }
         in.end();
+        if (removed != null && unknown != null) {
+            removed.check(in, unknown, unseen(seen));
+        }
         for (int i = 0; i < list.length; i++) {
             if (!seen[i]) {
                 values[i] = made == null
@@ -130,11 +151,13 @@ final class Members {
         }
     }
 
-    /** Usually the parts stand in our own order, so comparing bytes spares us a string. */
-    private int next(Unpacker in, int expected) {
-        if (expected < list.length && in.skips(list[expected].packed().bytes())) {
-            return expected;
+    private List<String> unseen(boolean[] seen) {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < list.length; i++) {
+            if (!seen[i]) {
+                names.add(list[i].name());
+            }
         }
-        return indexes.getOrDefault(in.string(), -1);
+        return names;
     }
 }

@@ -14,14 +14,14 @@ final class ObjectShape implements Shape<Object> {
     /** Incomplete until {@link #complete}: a recursive type refers to itself. */
     ObjectShape(Class<?> type) {
         this.type = type;
-        members = new Members(type.getSimpleName(), List.of());
+        members = new Members(type.getSimpleName(), List.of(), null);
         maker = arguments -> {
             throw new IllegalStateException(type + " is not complete");
         };
     }
 
     void complete(List<Members.Member> fields, Access.Maker constructor) {
-        members = new Members(type.getSimpleName(), fields);
+        members = new Members(type.getSimpleName(), fields, new RemovedMembers(type));
         maker = constructor;
     }
 

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -58,14 +60,21 @@ public final class ObjectState {
             }
             try {
                 TypeCodec<Object> codec = new TypeCodec<>(field.getGenericType(), path, shape);
-                fields.add(new StateField(owned.id(), field, codec));
+                fields.add(new StateField(field, codec));
             } catch (InaccessibleObjectException e) {
                 String open = "Open the package of " + owned.owner().raw().getName() + " to io.muster";
                 problems.add(new CodecProblem(
                         CodecProblem.Kind.NOT_ENCODABLE, path, "the field is closed to reflection", open));
             }
         }
-        fields.sort(Comparator.comparing(StateField::id));
+        ShapeBuilder check = codecs.builder();
+        Map<String, List<Names>> byOwner = new TreeMap<>();
+        fields.forEach(field -> byOwner.computeIfAbsent(field.owner().stored(), owner -> new ArrayList<>())
+                .add(field.names()));
+        byOwner.values().forEach(names -> Names.check(names, RemovedMembers.droppedBy(type), check, place));
+        Names.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);
+        codecs.keep(check, problems);
+        fields.sort(Comparator.comparing(StateField::storedId));
         return new ObjectState(type, fields, problems);
     }
 
@@ -104,7 +113,7 @@ public final class ObjectState {
      */
     public LiveState of(Object instance) {
         check(instance);
-        return new LiveState(fields, instance);
+        return new LiveState(fields, instance, new RemovedMembers(type));
     }
 
     private void check(Object instance) {

@@ -7,20 +7,22 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a record by component name. Decoding calls the canonical constructor, so its validation applies. */
 final class RecordShape implements Shape<Object> {
     private final String name;
+    private final RemovedMembers removed;
     private Members members;
     private Access.Maker maker;
 
     /** Incomplete until {@link #complete}: a recursive type refers to itself. */
     RecordShape(Class<?> type) {
         name = type.getSimpleName();
-        members = new Members(name, List.of());
+        removed = new RemovedMembers(type);
+        members = new Members(name, List.of(), null);
         maker = arguments -> {
             throw new IllegalStateException(name + " is not complete");
         };
     }
 
     void complete(List<Members.Member> components, Access.Maker canonical) {
-        members = new Members(name, components);
+        members = new Members(name, components, removed);
         maker = canonical;
     }
 

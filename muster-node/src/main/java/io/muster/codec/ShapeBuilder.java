@@ -146,7 +146,7 @@ final class ShapeBuilder {
             return new ArrayShape(raw.getComponentType(), argument(type, 0, place));
         }
         if (raw.isEnum()) {
-            return new EnumShape(raw);
+            return new EnumShape(raw, this, place);
         }
         if (OPTIONALS.contains(raw)) {
             return optional(type, place);

@@ -6,23 +6,40 @@ import org.jspecify.annotations.Nullable;
 
 /** A state field of an object, with its id, accessors and codec. */
 public final class StateField {
-    private final String id;
+    private final Names owner;
+    private final Names names;
+    private final String storedId;
     private final long idDigest;
     private final Field field;
     private final Access.Getter getter;
     private final TypeCodec<Object> codec;
 
-    StateField(String id, Field field, TypeCodec<Object> codec) {
-        this.id = id;
-        this.idDigest = Digests.of(id);
+    StateField(Field field, TypeCodec<Object> codec) {
+        this.owner = Names.of(field.getDeclaringClass());
+        this.names = Names.of(field.getName(), field);
+        this.storedId = owner.stored() + "." + names.stored();
+        this.idDigest = Digests.of(storedId);
         this.field = field;
         this.getter = Access.getter(field);
         this.codec = codec;
     }
 
-    /** Simple name of the declaring class, a dot, name of the field. */
+    /** The simple names of the declaring class and of the field, separated by a dot. */
     public String id() {
-        return id;
+        return owner.current() + "." + names.current();
+    }
+
+    /** The id in snapshots and digests, which a declared rename does not change. */
+    String storedId() {
+        return storedId;
+    }
+
+    Names owner() {
+        return owner;
+    }
+
+    Names names() {
+        return names;
     }
 
     /** The codec of the field's type. */

@@ -21,10 +21,10 @@ final class SumShape implements Shape<Object> {
 
     void complete(Map<Class<?>, Shape<Object>> variants) {
         variants.forEach((type, shape) -> {
-            String simple = type.getSimpleName();
-            Variant variant = new Variant(Members.packed(simple), Digests.of(simple), shape);
+            Names names = Names.of(type);
+            Variant variant = new Variant(Members.packed(names.stored()), Digests.of(names.stored()), shape);
             byClass.put(type, variant);
-            byName.put(simple, variant);
+            names.accepted().forEach(accepted -> byName.put(accepted, variant));
         });
     }
 
@@ -57,7 +57,8 @@ final class SumShape implements Shape<Object> {
         String simple = in.string();
         Variant variant = byName.get(simple);
         if (variant == null) {
-            throw in.malformed(name + " does not permit " + simple);
+            throw in.malformed(name + " does not permit " + simple + ". If it was renamed, add @Formerly(\"" + simple
+                    + "\") to the new class; otherwise restore it");
         }
         Object value = variant.shape().read(in);
         in.end();

@@ -142,7 +142,10 @@ class EvolutionTest {
         assertEquals(After.RED, reread(Before.class, Before.RED, After.class));
         MalformedValueException e =
                 assertThrows(MalformedValueException.class, () -> reread(Before.class, Before.PURPLE, After.class));
-        assertEquals("reader: at byte 7: no constant PURPLE in After", e.getMessage());
+        assertEquals(
+                "reader: at byte 7: no constant PURPLE in After. If it was renamed, add @Formerly(\"PURPLE\") to the"
+                        + " new constant; otherwise restore it",
+                e.getMessage());
     }
 
     @Test

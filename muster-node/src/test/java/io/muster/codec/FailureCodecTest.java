@@ -158,6 +158,48 @@ class FailureCodecTest {
         assertEquals("code 7", through(codec, new Coded(7)).getMessage());
     }
 
+    static final class NoSuchSeat extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NoSuchSeat(String id) {
+            super("no seat " + id);
+        }
+    }
+
+    /** No parameter is named like the field, as in a class compiled without parameter names. */
+    static final class SeatTaken extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final String seat;
+        private final transient List<String> notes = new ArrayList<>();
+
+        SeatTaken(String arg0) {
+            super("seat " + arg0 + " is taken");
+            this.seat = arg0;
+        }
+    }
+
+    @Test
+    void aMessageThatTheConstructorComposesArrivesUnchanged() {
+        FailureCodec codec = codec(NoSuchSeat.class, SeatTaken.class);
+        assertEquals("no seat A1", through(codec, new NoSuchSeat("A1")).getMessage());
+        SeatTaken taken = through(codec, new SeatTaken("A1"));
+        assertEquals("seat A1 is taken", taken.getMessage());
+        assertEquals("A1", taken.seat);
+        assertEquals(List.of(), taken.notes);
+    }
+
+    @Test
+    void aStatusIsAFieldThatDecodingSkips() {
+        FailureCodec codec = codec(OutOfStock.class);
+        byte[] bytes = codec.encode(new OutOfStock("A1", 3), 409);
+        assertEquals(409, FailureCodec.summary(bytes).status());
+        Throwable back =
+                assertInstanceOf(Failure.Rebuilt.class, codec.decode(bytes)).exception();
+        assertEquals(3, assertInstanceOf(OutOfStock.class, back).have);
+        assertEquals(0, FailureCodec.summary(codec.encode(back)).status());
+        assertInstanceOf(UnknownFailure.class, codec.decode(codec.encode(new IOException("x"), 410)));
+    }
+
     static final class Hard extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.Dropped;
 import io.muster.codec.Samples.Circle;
 import io.muster.codec.Samples.Figure;
 import java.io.ByteArrayInputStream;
@@ -199,6 +200,7 @@ class LiveStateTest {
         }
     }
 
+    @Dropped("gone")
     static class Shelf {
         private int count = 1;
         private int limit = 100;
@@ -240,6 +242,7 @@ class LiveStateTest {
         assertThrows(NotEncodableException.class, () -> bytes(live), "nor would it be one");
     }
 
+    @Dropped({"Aaa.balance", "Zzz.balance"})
     static class Account {
         int balance;
         String owner = "";

@@ -21,6 +21,9 @@ import java.util.TreeMap;
  * @param body {@code {"code","outcome","message","commandId"}}
  */
 record ErrorAnswer(int status, Map<String, String> headers, String body) {
+    /** The outcome of a command that was applied and threw. A client that reads DEFINITE may send the command again. */
+    private static final String APPLIED = "APPLIED";
+
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
@@ -42,7 +45,11 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
         }
         String body = new Json()
                 .text("code", failure.code())
-                .text("outcome", failure.outcome().name())
+                .text(
+                        "outcome",
+                        failure instanceof ApplicationFailedException
+                                ? APPLIED
+                                : failure.outcome().name())
                 .text("message", failure.getMessage())
                 .text("commandId", failure.commandId().map(CommandId::toString).orElse(null))
                 .toString();

@@ -74,10 +74,13 @@ class ErrorAnswerTest {
     void everyFailureHasOneStatusAndABody(Case expected) {
         ErrorAnswer answer = ErrorAnswer.of(expected.failure());
         assertEquals(expected.status(), answer.status());
+        String outcome = expected.failure() instanceof ApplicationFailedException
+                ? "APPLIED"
+                : expected.failure().outcome().name();
         assertTrue(
                 answer.body()
-                        .startsWith("{\"code\":\"" + expected.failure().code() + "\",\"outcome\":\""
-                                + expected.failure().outcome() + "\",\"message\":\""),
+                        .startsWith("{\"code\":\"" + expected.failure().code() + "\",\"outcome\":\"" + outcome
+                                + "\",\"message\":\""),
                 answer::body);
         assertEquals(expected.status() == 503, answer.headers().containsKey("Retry-After"));
         assertEquals(
@@ -109,6 +112,13 @@ class ErrorAnswerTest {
                 ErrorAnswer.of(new OverloadedException("x", Duration.ofMillis(5), ID))
                         .headers()
                         .get("Retry-After"));
+    }
+
+    @Test
+    void anAppliedCommandIsNotCalledDefinite() {
+        String body =
+                ErrorAnswer.of(new ApplicationFailedException("a.B", "no")).body();
+        assertTrue(body.contains("\"outcome\":\"APPLIED\""), body);
     }
 
     @Test

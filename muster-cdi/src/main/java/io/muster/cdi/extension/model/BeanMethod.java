@@ -39,6 +39,7 @@ public sealed interface BeanMethod {
      * @param invoker how to invoke it
      * @param timeout own deadline; null for the default
      * @param forward whether a follower hands the call on
+     * @param rollback whether an exception restores the state
      * @param timed whether a timeout of fault tolerance stands around it
      * @param takesContext whether its last parameter is the context
      * @param arguments codec of its arguments, without the context
@@ -52,6 +53,7 @@ public sealed interface BeanMethod {
             Invoker invoker,
             @Nullable Duration timeout,
             boolean forward,
+            boolean rollback,
             boolean timed,
             boolean takesContext,
             ArgumentsCodec arguments,

@@ -55,6 +55,8 @@ public final class BeanStateMachine implements CommandHandler {
     private final Map<Integer, String> applied = new ConcurrentHashMap<>();
     /** Written under the exclusive lock of the group, read under the shared one. */
     private Instant lastTime = Instant.EPOCH;
+    /** Not null while a write with rollback is applied. */
+    private @Nullable Rollback rollback;
 
     public BeanStateMachine(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
         this.node = node;
@@ -77,9 +79,32 @@ public final class BeanStateMachine implements CommandHandler {
         if (method.takesContext()) {
             arguments[arguments.length - 1] = context;
         }
-        Object target = plain.of(call.command().bean());
+        Rollback undo = method.rollback() ? new Rollback(plain, states) : null;
+        rollback = undo;
+        try {
+            byte[] result = invoke(call.command().bean(), method, arguments, context);
+            if (undo != null && ResultCodec.isFailure(result)) {
+                undo.restore();
+            }
+            return result;
+        } finally {
+            rollback = null;
+        }
+    }
+
+    /** Called before a write runs on a bean, so that a rollback of the current command covers that bean. */
+    public void beforeWrite(ReplicatedBean<?> bean) {
+        if (rollback != null) {
+            rollback.include(bean);
+        }
+    }
+
+    private byte[] invoke(
+            ReplicatedBean<?> bean, WriteMethod method, @Nullable Object[] arguments, ApplyContext context) {
+        Object target = plain.of(bean);
         ReplicaScope turn = new ReplicaScope(node, context.group(), context, context.time());
         try {
+            beforeWrite(bean);
             return ResultCodec.value(method, turn.run(() -> method.invoker().invoke(target, arguments)));
         } catch (Exception e) {
             return ResultCodec.failure(method, e);

@@ -13,7 +13,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +118,15 @@ public final class ReplicaInstances {
             throw new IllegalStateException("no plain instance of " + bean);
         }
         return bean.javaClass().cast(one.instance());
+    }
+
+    /** Returns the replicated beans that are injected into the fields of a bean. */
+    List<ReplicatedBean<?>> injectedInto(ReplicatedBean<?> bean) {
+        Collection<Class<?>> types =
+                Objects.requireNonNull(made.get(bean)).neighbours().values();
+        return made.keySet().stream()
+                .filter(other -> types.contains(other.javaClass()))
+                .toList();
     }
 
     /** The bean that an object is the plain instance of; null if it is none. */

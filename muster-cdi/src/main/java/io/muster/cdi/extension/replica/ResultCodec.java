@@ -3,9 +3,9 @@ package io.muster.cdi.extension.replica;
 import io.muster.ApplicationFailedException;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.codec.Failure;
+import io.muster.codec.FailureCodec;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.UnknownFailure;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -71,7 +71,7 @@ public final class ResultCodec {
 
     /** Encodes what a method threw. */
     static byte[] failure(WriteMethod method, Exception thrown) {
-        return tagged(FAILURE, method.failures().encode(thrown));
+        return tagged(FAILURE, method.failures().encode(thrown, RestFailures.statusToStore(thrown)));
     }
 
     private static byte[] tagged(byte tag, byte[] body) {
@@ -106,12 +106,18 @@ public final class ResultCodec {
     }
 
     private static Throwable failure(WriteMethod method, byte[] body, long index) {
-        return switch (method.failures().decode(body)) {
-            case Failure.Rebuilt rebuilt -> {
-                rebuilt.exception().addSuppressed(new AppliedException(method.where(), index));
-                yield rebuilt.exception();
-            }
-            case UnknownFailure unknown -> new ApplicationFailedException(unknown.className(), unknown.message());
-        };
+        Throwable rebuilt = method.failures().decode(body) instanceof Failure.Rebuilt own ? own.exception() : null;
+        FailureCodec.Summary summary = FailureCodec.summary(body);
+        int status = summary.status() == RestFailures.NONE
+                ? RestFailures.impliedStatus(summary.className())
+                : summary.status();
+        if (status != RestFailures.NONE && (rebuilt == null || RestFailures.status(rebuilt) != status)) {
+            rebuilt = RestFailures.create(summary.className(), summary.message(), status);
+        }
+        if (rebuilt == null) {
+            return new ApplicationFailedException(summary.className(), summary.message());
+        }
+        rebuilt.addSuppressed(new AppliedException(method.where(), index));
+        return rebuilt;
     }
 }

@@ -24,6 +24,7 @@ import io.muster.read.ReadOptions;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +63,9 @@ public final class CallRouter {
         ReplicaScope turn = ReplicaScope.current();
         if (turn != null && turn.node() == identity) {
             checkInside(turn, bean, method);
+            if (method instanceof WriteMethod) {
+                Objects.requireNonNull(machines.get(bean.group())).beforeWrite(bean);
+            }
             return call.proceed();
         }
         return switch (method) {

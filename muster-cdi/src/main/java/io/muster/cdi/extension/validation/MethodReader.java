@@ -131,6 +131,7 @@ final class MethodReader {
                 invoker,
                 timeout,
                 write.forward(),
+                write.rollback(),
                 table.isUnder(method, "Timeout"),
                 takesContext,
                 codecs.arguments(parameters, names, plain(method)),

@@ -1,0 +1,30 @@
+package io.muster;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Names the removed fields or components of a class or record, whose stored values are discarded.
+ *
+ * <pre>{@code
+ * @Dropped("fax")
+ * record Contact(String name, String email) {}
+ * }</pre>
+ *
+ * <p>Without it, a removal causes a warning. A removal together with an addition is refused, because it may
+ * be a rename; see {@link Formerly}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface Dropped {
+    /**
+     * The names under which the removed members were stored.
+     *
+     * @return the simple names; {@code Class.field} for a state field whose name another field still has
+     */
+    String[] value();
+}

@@ -1,0 +1,29 @@
+package io.muster;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Gives the earlier name of a renamed field, record component, enum constant, sealed variant or state class.
+ *
+ * <pre>{@code
+ * record Line(String sku, @Formerly("n") int quantity) {}
+ * }</pre>
+ *
+ * <p>Snapshots, commands and results keep using the first earlier name, so a rename changes neither stored data nor the
+ * state digest, and old and new builds work together. Keep the annotation for as long as the data exists.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.FIELD, ElementType.RECORD_COMPONENT, ElementType.TYPE})
+public @interface Formerly {
+    /**
+     * The earlier simple names. The first is written; all of them, and the current name, are read.
+     *
+     * @return the names, starting with the original one
+     */
+    String[] value();
+}

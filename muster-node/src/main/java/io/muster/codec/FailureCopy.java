@@ -1,0 +1,42 @@
+package io.muster.codec;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies an exception with another message, for classes whose constructors all compose their own.
+ *
+ * <p>A message can be set only by a constructor of {@link Throwable}. The copy is therefore created as deserialization
+ * creates objects, without running the constructors of its subclasses. The JDK exports the factory for this from the
+ * module {@code jdk.unsupported}; it is found by reflection, because a custom runtime image may lack that module.
+ */
+final class FailureCopy {
+    private FailureCopy() {}
+
+    /** Returns a copy with the same fields and this message, or null if the class or the runtime does not allow it. */
+    static @Nullable Throwable withMessage(Throwable original, @Nullable String message) {
+        try {
+            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            Constructor<?> constructor =
+                    (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                            .invoke(
+                                    factory.getMethod("getReflectionFactory").invoke(null),
+                                    original.getClass(),
+                                    Throwable.class.getConstructor(String.class));
+            Throwable copy = (Throwable) constructor.newInstance(message);
+            for (Class<?> at = original.getClass(); at != null && at != Throwable.class; at = at.getSuperclass()) {
+                for (Field field : at.getDeclaredFields()) {
+                    if (!Modifier.isStatic(field.getModifiers())) {
+                        field.setAccessible(true);
+                        field.set(copy, field.get(original));
+                    }
+                }
+            }
+            return copy;
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return null;
+        }
+    }
+}

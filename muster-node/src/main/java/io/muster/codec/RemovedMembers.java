@@ -1,0 +1,76 @@
+package io.muster.codec;
+
+import io.muster.Dropped;
+import java.lang.System.Logger;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides what happens to stored members that a class does not have. They are discarded if {@link Dropped} names them,
+ * refused if they may have been renamed, and otherwise discarded with one warning each. Thread-safe.
+ */
+final class RemovedMembers {
+    private static final Logger LOG = System.getLogger(RemovedMembers.class.getPackageName());
+    private static final int NAMES_MAX = 64;
+    private static final int NAME_LENGTH_MAX = 200;
+
+    private final String owner;
+    private final Set<String> dropped;
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    RemovedMembers(Class<?> type) {
+        this.owner = type.getSimpleName();
+        this.dropped = droppedBy(type);
+    }
+
+    /** Returns the names in the {@link Dropped} annotations of a class and its superclasses. */
+    static Set<String> droppedBy(Class<?> type) {
+        Set<String> names = new HashSet<>();
+        for (Class<?> at = type; at != null; at = at.getSuperclass()) {
+            Dropped dropped = at.getAnnotation(Dropped.class);
+            if (dropped != null) {
+                names.addAll(List.of(dropped.value()));
+            }
+        }
+        return names;
+    }
+
+    /** Adds a stored name without a member to a bounded list, unless it was dropped on purpose. */
+    void collect(String name, List<String> unknown) {
+        if (!dropped.contains(name) && unknown.size() < NAMES_MAX) {
+            unknown.add(printable(name));
+        }
+    }
+
+    /**
+     * Accepts or refuses the loss of stored members.
+     *
+     * @param unknown what {@link #collect} has gathered
+     * @param added the members of the class that the stored data lacks
+     * @throws MalformedValueException if there are both
+     */
+    void check(Unpacker in, List<String> unknown, List<String> added) {
+        if (!unknown.isEmpty() && !added.isEmpty()) {
+            String first = unknown.getFirst();
+            throw in.malformed("the stored data has " + String.join(", ", unknown) + ", which " + owner
+                    + " lacks, and lacks " + String.join(", ", added) + ", which " + owner + " has. If " + first
+                    + " was renamed, add @Formerly(\"" + first + "\") to " + String.join(" or ", added)
+                    + ". To discard its values, add @Dropped(\"" + first + "\") to " + owner);
+        }
+        for (String name : unknown) {
+            if (warned.size() < NAMES_MAX && warned.add(name)) {
+                LOG.log(
+                        Logger.Level.WARNING,
+                        "the stored data has " + name + ", which " + owner + " lacks; its values are discarded. If"
+                                + " it was removed on purpose, add @Dropped(\"" + name + "\") to " + owner);
+            }
+        }
+    }
+
+    /** Stored names are untrusted, and end up in logs. */
+    private static String printable(String name) {
+        return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)).replaceAll("\\p{Cntrl}", "?");
+    }
+}
