@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * recovery too. Whatever happens: what was acknowledged is there, what is there was written, in order and without
  * holes, and nothing is called damaged that is not.
  */
+@Tag("deep")
 final class CrashHistoryTest {
     /** More of them, for a long run, with {@code -Dmuster.log.histories=100000}. */
     private static final int HISTORIES = Integer.getInteger("muster.log.histories", 500);

@@ -99,12 +99,15 @@ public final class LocalIdentity {
         }
         // Under the old id no member could tell this directory from the lost one.
         renewed = true;
+        rejected("MUSTER-0604 " + text);
         NodeMetadata before = metadata.now();
         metadata.change(before.renewed(environment.random().nextLong() | 1));
         entered(text, before);
     }
 
     private void quarantine(String text) {
+        // First, so that no other thread sees the quarantine without its reason.
+        rejected("MUSTER-0604 " + text);
         NodeMetadata before = metadata.now();
         if (!before.quarantined() && metadata.keeps()) {
             metadata.change(before.inQuarantine());
@@ -113,7 +116,6 @@ public final class LocalIdentity {
     }
 
     private void entered(String text, NodeMetadata before) {
-        rejected("MUSTER-0604 " + text);
         version++;
         if (!before.quarantined()) {
             unannounced |= state() == State.QUARANTINED;

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dmuster.groups=10000} tries more. */
+@Tag("deep")
 class ManyGroupsTest extends WithCluster {
     private static final List<String> GROUPS = IntStream.range(0, Integer.getInteger("muster.groups", 1_000))
             .mapToObj(i -> "g" + i)
