@@ -11,10 +11,7 @@ public final class ConfigKeys {
     /** Value of {@code muster.data.dir} that keeps everything in memory. */
     public static final String MEMORY = "memory:";
 
-    /**
-     * Prefix of the keys for individual bean methods, such as {@code muster.bean.<bean>.<method>.consistency} and
-     * {@code .timeout}.
-     */
+    /** Prefix of the keys for individual bean methods, such as {@code muster.bean.<bean>.<method>.timeout}. */
     public static final String BEAN_PREFIX = "muster.bean.";
 
     /** The syntax of a value. */
@@ -447,6 +444,7 @@ public final class ConfigKeys {
             MembershipKeys.DIVERGENCE,
             SHUTDOWN_TIMEOUT,
             CONFIG_UNKNOWN,
+            CheckKeys.DETERMINISM,
             TLS_MODE);
 
     private ConfigKeys() {}

@@ -320,6 +320,9 @@ final class ConfigReader {
                 beans.put(name, value);
             }
         }
+        if (values.choice(CheckKeys.DETERMINISM).equals("warn")) {
+            beans.put(CheckKeys.DETERMINISM.name(), "warn");
+        }
         return beans;
     }
 }

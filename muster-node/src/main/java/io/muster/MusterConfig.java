@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param sessions deduplication of retries
  * @param health readiness and liveness criteria
  * @param shutdownTimeout the time limit of a graceful shutdown
- * @param beans the {@code muster.bean.*} values by full key, interpreted by the CDI extension
+ * @param beans the {@code muster.bean.*} values and non-default {@code muster.checks.*} values by full key,
+ *     interpreted by the CDI extension
  */
 public record MusterConfig(
         Preset preset,

@@ -115,6 +115,7 @@ class MusterConfigTest {
                 Map.entry("muster.divergence", "report"),
                 Map.entry("muster.shutdown.timeout", "12s"),
                 Map.entry("muster.config.unknown", "warn"),
+                Map.entry("muster.checks.determinism", "warn"),
                 Map.entry("muster.tls.mode", "off")));
         all.putAll(everyLimit());
         return all;
@@ -194,6 +195,7 @@ class MusterConfigTest {
                         MusterConfig.Divergence.REPORT),
                 config.health());
         assertEquals(Duration.ofSeconds(12), config.shutdownTimeout());
+        assertEquals(Map.of("muster.checks.determinism", "warn"), config.beans());
     }
 
     private static void assertMembership(MusterConfig config) {

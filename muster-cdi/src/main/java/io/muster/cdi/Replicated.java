@@ -1,6 +1,7 @@
 package io.muster.cdi;
 
 import io.muster.Consistency;
+import io.muster.cdi.guard.RequiresExtension;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Stereotype;
 import java.lang.annotation.Documented;
@@ -17,8 +18,11 @@ import java.lang.annotation.Target;
  * The injected facade sends {@link Write} methods through the log and runs {@link Read} methods on the local replica.
  *
  * <p>This annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
+ *
+ * <p>It may also be placed on a stereotype, which then makes its beans replicated.
  */
 @Stereotype
+@RequiresExtension
 @ApplicationScoped
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

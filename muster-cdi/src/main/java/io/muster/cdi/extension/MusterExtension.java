@@ -12,11 +12,13 @@ import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.replica.DeterministicSources;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.routing.RequestSession;
 import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.guard.MissingExtensionInterceptor;
 import io.muster.read.ClientSession;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -24,6 +26,7 @@ import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Stereotype;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -78,11 +81,18 @@ public class MusterExtension implements Extension {
         }
     }
 
+    void removeGuard(@Observes ProcessAnnotatedType<MissingExtensionInterceptor> event) {
+        event.veto();
+    }
+
     /** Late, so that what other extensions add to the type is in it. */
     <T> void collect(
-            @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) @WithAnnotations(Replicated.class)
+            @Observes
+                    @Priority(Interceptor.Priority.PLATFORM_AFTER)
+                    @WithAnnotations({Replicated.class, Stereotype.class})
                     ProcessAnnotatedType<T> event) {
-        if (event.getAnnotatedType().isAnnotationPresent(Replicated.class)) {
+        if (!event.getAnnotatedType().getJavaClass().isAnnotation()
+                && !Stereotypes.replicated(event.getAnnotatedType()).isEmpty()) {
             replicated.add(event.getAnnotatedType());
             event.veto();
         }

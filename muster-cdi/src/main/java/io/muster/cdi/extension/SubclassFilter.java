@@ -1,6 +1,6 @@
 package io.muster.cdi.extension;
 
-import io.muster.cdi.Replicated;
+import io.muster.cdi.extension.model.Stereotypes;
 import jakarta.enterprise.inject.Vetoed;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import java.lang.reflect.Modifier;
@@ -12,13 +12,13 @@ final class SubclassFilter {
     /** Whether a class deserves a look once all replicated ones are known. */
     static boolean is(AnnotatedType<?> type) {
         Class<?> javaClass = type.getJavaClass();
-        if (javaClass.isAnnotationPresent(Replicated.class)
+        if (Stereotypes.isReplicated(javaClass)
                 || type.isAnnotationPresent(Vetoed.class)
                 || Modifier.isAbstract(javaClass.getModifiers())) {
             return false;
         }
         for (Class<?> at = javaClass.getSuperclass(); at != null; at = at.getSuperclass()) {
-            if (at.isAnnotationPresent(Replicated.class)) {
+            if (Stereotypes.isReplicated(at)) {
                 return true;
             }
         }

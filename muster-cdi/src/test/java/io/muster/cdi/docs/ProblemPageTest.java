@@ -24,7 +24,7 @@ class ProblemPageTest {
     void pageListsWhatSourcesReport() throws IOException {
         Set<String> reported = new TreeSet<>();
         Set<String> warned = new TreeSet<>();
-        Path sources = Checkout.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi/extension");
+        Path sources = Checkout.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi");
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String code = Files.readString(file);

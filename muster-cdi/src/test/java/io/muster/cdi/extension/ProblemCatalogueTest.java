@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
-import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
@@ -269,7 +269,7 @@ class ProblemCatalogueTest {
         List<AnnotatedType<?>> bystanders = new ArrayList<>();
         for (Class<?> type : Arrays.asList(classes)) {
             AnnotatedType<?> annotated = manager.createAnnotatedType(type);
-            if (type.isAnnotationPresent(Replicated.class)) {
+            if (Stereotypes.isReplicated(type)) {
                 replicated.add(annotated);
             } else if (SubclassFilter.is(annotated)) {
                 bystanders.add(annotated);

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -31,7 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1013 and 1015). */
+/** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1013, 1015 and 1123). */
 final class ClassCheck {
     private static final Set<String> FOREIGN_ON_CLASS = Set.of(
             "jakarta.ws.rs.Path",
@@ -79,7 +80,13 @@ final class ClassCheck {
         foreignAnnotations();
         callables();
         injections(replicated);
-        String group = type.getAnnotation(Replicated.class).group();
+        List<Replicated> declared = Stereotypes.replicated(type);
+        if (declared.size() > 1) {
+            problems.error(
+                    1123, where, "has stereotypes with different @Replicated attributes. Put @Replicated on the class");
+            return false;
+        }
+        String group = declared.getFirst().group();
         if (!group.matches("[a-z][a-z0-9-]{0,62}")) {
             problems.error(
                     1015, where, "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");

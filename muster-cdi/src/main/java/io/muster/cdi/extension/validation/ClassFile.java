@@ -6,12 +6,16 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +34,12 @@ import org.jspecify.annotations.Nullable;
 final class ClassFile {
     static final int PUTFIELD = 181;
     static final int NEW = 187;
-    private static final int INVOKEDYNAMIC = 186;
+    static final int INVOKESTATIC = 184;
+    static final int INVOKEDYNAMIC = 186;
     private static final int BYTES_MAX = 16 << 20;
     private static final int MAGIC = 0xCAFEBABE;
     private static final int METHOD_HANDLE = 15;
+    private static final int METHOD_TYPE = 16;
 
     private final ByteBuffer in;
     /** For each constant the offset behind its tag; 0 where there is none. */
@@ -41,6 +47,9 @@ final class ClassFile {
 
     private final Set<String> constantFields = new TreeSet<>();
     private final Map<String, List<Use>> methods = new LinkedHashMap<>();
+    private final Map<String, Code> codes = new HashMap<>();
+    private final Map<String, MethodBody> decoded = new HashMap<>();
+    private final List<int[]> bootstraps;
 
     /**
      * A field or method that code refers to.
@@ -80,9 +89,10 @@ final class ClassFile {
         skip(2 * u2());
         readFields();
         List<Code> bodies = readMethods();
-        List<int[]> bootstraps = readBootstraps();
+        bootstraps = readBootstraps();
         for (Code body : bodies) {
-            methods.put(body.method(), scan(body, bootstraps));
+            methods.put(body.method(), scan(body));
+            codes.put(body.method(), body);
         }
     }
 
@@ -121,12 +131,118 @@ final class ClassFile {
         return methods.containsKey(nameAndDescriptor);
     }
 
+    /** Returns the decoded code of a method. */
+    MethodBody body(String nameAndDescriptor) throws IOException {
+        MethodBody body = decoded.get(nameAndDescriptor);
+        if (body == null) {
+            Code code = codes.get(nameAndDescriptor);
+            if (code == null) {
+                throw new IOException(nameAndDescriptor + " has no code");
+            }
+            body = decode(code);
+            decoded.put(nameAndDescriptor, body);
+        }
+        return body;
+    }
+
+    private MethodBody decode(Code code) throws IOException {
+        List<Integer> offsets = new ArrayList<>();
+        for (int at = code.start(); at < code.end(); at = next(in.get(at) & 0xff, at, code.start())) {
+            offsets.add(at);
+        }
+        offsets.add(code.end());
+        IntUnaryOperator index = offset -> Collections.binarySearch(offsets, offset);
+        List<MethodBody.Instruction> instructions = new ArrayList<>();
+        for (int i = 0; i < offsets.size() - 1; i++) {
+            int at = offsets.get(i);
+            IntStream successors = successors(at, offsets.get(i + 1), code.start());
+            instructions.add(instruction(at, successors.map(index).boxed().toList()));
+        }
+        List<MethodBody.Handler> handlers = new ArrayList<>();
+        for (int i = 0; i < u2(code.end()); i++) {
+            int at = code.end() + 2 + 8 * i;
+            handlers.add(new MethodBody.Handler(
+                    index.applyAsInt(code.start() + u2(at)),
+                    index.applyAsInt(code.start() + u2(at + 2)),
+                    index.applyAsInt(code.start() + u2(at + 4)),
+                    u2(at + 6) != 0));
+        }
+        return new MethodBody(u2(code.start() - 6), instructions, handlers);
+    }
+
+    /** Returns the offsets of the instructions that can follow the one at an offset. */
+    private IntStream successors(int at, int next, int start) {
+        int opcode = in.get(at) & 0xff;
+        int padded = at + 4 - ((at - start) & 3);
+        return switch (opcode) {
+            case 167 -> IntStream.of(at + in.getShort(at + 1));
+            case 200 -> IntStream.of(at + in.getInt(at + 1));
+            case 170, 171 ->
+                IntStream.concat(
+                                IntStream.of(padded),
+                                IntStream.iterate(
+                                        padded + 12, entry -> entry < next, entry -> entry + (opcode == 170 ? 4 : 8)))
+                        .map(entry -> at + in.getInt(entry));
+            case 172, 173, 174, 175, 176, 177, 191 -> IntStream.empty();
+            default ->
+                (opcode >= 153 && opcode <= 166) || opcode == 198 || opcode == 199
+                        ? IntStream.of(next, at + in.getShort(at + 1))
+                        : IntStream.of(next);
+        };
+    }
+
+    private MethodBody.Instruction instruction(int at, List<Integer> successors) {
+        int opcode = in.get(at) & 0xff;
+        int operand = in.get(at + (opcode == 197 ? 3 : 1)) & 0xff;
+        Use use = null;
+        Use lambda = null;
+        if (opcode == 196) {
+            opcode = operand;
+            operand = u2(at + 2);
+        } else if (opcode >= 26 && opcode <= 45) {
+            operand = (opcode - 26) % 4;
+            opcode = 21 + (opcode - 26) / 4;
+        } else if (opcode >= 59 && opcode <= 78) {
+            operand = (opcode - 59) % 4;
+            opcode = 54 + (opcode - 59) / 4;
+        } else if (opcode >= 178 && opcode <= 185) {
+            use = reference(opcode, u2(at + 1));
+        } else if (opcode == NEW) {
+            use = new Use(NEW, className(u2(at + 1)), "", "");
+        } else if (opcode == INVOKEDYNAMIC) {
+            int site = constants[u2(at + 1)];
+            int nameAndType = constants[u2(site + 2)];
+            use = new Use(opcode, "", utf8(u2(nameAndType)), utf8(u2(nameAndType + 2)));
+            lambda = lambdaTarget(bootstraps.get(u2(site)));
+        }
+        return new MethodBody.Instruction(opcode, operand, use, lambda, successors);
+    }
+
+    /** The arguments of LambdaMetafactory start with a method type and the handle of the target. */
+    private @Nullable Use lambdaTarget(int[] arguments) {
+        if (arguments.length < 3 || in.get(constants[arguments[0]] - 1) != METHOD_TYPE) {
+            return null;
+        }
+        int opcode =
+                switch (in.get(constants[arguments[1]])) {
+                    case 6 -> INVOKESTATIC;
+                    case 7 -> 183;
+                    case 8 -> NEW;
+                    default -> 182;
+                };
+        return handle(opcode, arguments[1]);
+    }
+
     private int u1() {
         return in.get() & 0xff;
     }
 
     private int u2() {
         return in.getShort() & 0xffff;
+    }
+
+    private int u2(int at) {
+        return in.getShort(at) & 0xffff;
     }
 
     private void skip(int bytes) {
@@ -211,7 +327,7 @@ final class ClassFile {
 
     /** For each bootstrap method the indexes of its arguments. */
     private List<int[]> readBootstraps() {
-        List<int[]> bootstraps = new ArrayList<>();
+        List<int[]> found = new ArrayList<>();
         int attributes = u2();
         for (int k = 0; k < attributes; k++) {
             boolean wanted = utf8(u2()).equals("BootstrapMethods");
@@ -224,14 +340,14 @@ final class ClassFile {
                 for (int a = 0; a < arguments.length; a++) {
                     arguments[a] = u2();
                 }
-                bootstraps.add(arguments);
+                found.add(arguments);
             }
             in.position(end);
         }
-        return bootstraps;
+        return found;
     }
 
-    private List<Use> scan(Code body, List<int[]> bootstraps) throws IOException {
+    private List<Use> scan(Code body) throws IOException {
         List<Use> uses = new ArrayList<>();
         int at = body.start();
         while (at < body.end()) {

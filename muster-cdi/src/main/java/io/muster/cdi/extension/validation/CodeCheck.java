@@ -1,8 +1,8 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -111,7 +111,7 @@ final class CodeCheck {
         if (step.type().isAssignableFrom(javaClass)) {
             return find(table.writes().values(), step);
         }
-        if (step.type().isAnnotationPresent(Replicated.class)) {
+        if (Stereotypes.isReplicated(step.type())) {
             Class<?> at = step.type();
             while (at != null && at != Object.class) {
                 Method found = find(

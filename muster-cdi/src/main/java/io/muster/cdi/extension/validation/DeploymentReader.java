@@ -8,6 +8,7 @@ import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
+import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
 import jakarta.enterprise.inject.spi.AnnotatedField;
@@ -62,12 +63,15 @@ public final class DeploymentReader {
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
+        boolean onlyWarn = reading.config()
+                .map(config -> "warn".equals(config.beans().get("muster.checks.determinism")))
+                .orElse(false);
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));
         List<ReplicatedBean<?>> beans = new ArrayList<>();
         for (AnnotatedType<?> type : types) {
             if (new ClassCheck(type, container, problems).run(replicated)) {
-                beans.add(bean(type, replicated, beanKeys, level));
+                beans.add(bean(type, replicated, beanKeys, level, onlyWarn));
             }
         }
         beans.sort(Comparator.<ReplicatedBean<?>, String>comparing(ReplicatedBean::group)
@@ -123,13 +127,17 @@ public final class DeploymentReader {
     }
 
     static String name(AnnotatedType<?> type) {
-        String name = type.getAnnotation(Replicated.class).value();
+        String name = Stereotypes.replicated(type).getFirst().value();
         return name.isEmpty() ? type.getJavaClass().getSimpleName() : name;
     }
 
     private <T> ReplicatedBean<T> bean(
-            AnnotatedType<T> type, Set<Class<?>> replicated, BeanKeys.Source beanKeys, Consistency fallback) {
-        Replicated annotation = type.getAnnotation(Replicated.class);
+            AnnotatedType<T> type,
+            Set<Class<?>> replicated,
+            BeanKeys.Source beanKeys,
+            Consistency fallback,
+            boolean onlyWarn) {
+        Replicated annotation = Stereotypes.replicated(type).getFirst();
         Class<T> javaClass = type.getJavaClass();
         BeanKeys keys = new BeanKeys(name(type), beanKeys, problems);
         Set<Field> injected = new HashSet<>();
@@ -152,6 +160,9 @@ public final class DeploymentReader {
         keys.checkUnused();
         ObjectState state = new StateReader(type, injected, code, problems).read(codecs);
         SnapshotMethods own = SnapshotMethodReader.read(javaClass, table, problems);
+        FlowCheck flow = new FlowCheck(javaClass, table, code, injected::contains, problems);
+        flow.reads();
+        flow.writes(onlyWarn, own != null);
         return new ReplicatedBean<>(type, name(type), annotation.group(), methods, state, own);
     }
 

@@ -1,0 +1,69 @@
+package io.muster.cdi.extension.validation;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A method together with the calls that lead to it. The analysis visits a method once per chain, so a helper can receive
+ * state from one caller and a local copy from another. Equal chains are the same instance.
+ */
+final class CallChain {
+    private final @Nullable CallChain caller;
+    private final Class<?> type;
+    private final String method;
+    private final boolean reviewed;
+    private final Map<Callee, CallChain> callees = new HashMap<>();
+
+    /** One instruction of the last method in a chain. */
+    record Site(CallChain chain, int index) {}
+
+    private record Callee(int index, Class<?> type, String method, boolean reviewed) {}
+
+    /**
+     * Creates a chain.
+     *
+     * @param method the name and descriptor
+     * @param reviewed whether non-determinism is accepted in this method and its callees
+     */
+    CallChain(@Nullable CallChain caller, Class<?> type, String method, boolean reviewed) {
+        this.caller = caller;
+        this.type = type;
+        this.method = method;
+        this.reviewed = reviewed;
+    }
+
+    /** Returns this chain extended by the call at an instruction. */
+    CallChain then(int index, Class<?> owner, String callee, boolean calleeReviewed) {
+        return callees.computeIfAbsent(
+                new Callee(index, owner, callee, calleeReviewed),
+                key -> new CallChain(this, owner, callee, reviewed || calleeReviewed));
+    }
+
+    Class<?> type() {
+        return type;
+    }
+
+    boolean reviewed() {
+        return reviewed;
+    }
+
+    boolean contains(Class<?> owner, String callee) {
+        return (type == owner && method.equals(callee)) || (caller != null && caller.contains(owner, callee));
+    }
+
+    /** Returns the chain for a message, such as {@code Orders.place -> Ids.next}. */
+    @Override
+    public String toString() {
+        String name = method.startsWith("lambda$")
+                ? "lambda"
+                : simpleName(type) + "." + method.substring(0, method.indexOf('('));
+        return caller == null ? name : caller + " -> " + name;
+    }
+
+    static String simpleName(Class<?> type) {
+        return type.isAnonymousClass()
+                ? type.getName().substring(type.getName().lastIndexOf('.') + 1)
+                : type.getSimpleName();
+    }
+}

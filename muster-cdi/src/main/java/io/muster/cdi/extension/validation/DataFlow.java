@@ -1,0 +1,382 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.DeterminismReviewed;
+import io.muster.cdi.Write;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data-flow analysis of one bean method. It finds the changes that the method makes to state, and where its
+ * non-deterministic inputs end up.
+ *
+ * <p>It interprets the application's code and uses {@link JdkModel} for the JDK. Any other code is assumed to change
+ * nothing and to be deterministic, because a false error would stop a correct application.
+ */
+final class DataFlow {
+    private static final int STEPS_MAX = 300_000;
+    private static final int DEPTH_MAX = 64;
+
+    private final Class<?> bean;
+    private final CodeWalk code;
+    private final boolean entersWrites;
+    private final Heap heap = new Heap();
+    private final FieldModel fields;
+    private final JdkModel jdk = new JdkModel(this, heap);
+    private final Map<Visit, Value> visited = new HashMap<>();
+    private final Map<ClassFile.Use, Optional<Kind>> kinds = new HashMap<>();
+    private final Map<String, String> changes = new LinkedHashMap<>();
+    private final Set<Nondeterminism> sources = new LinkedHashSet<>();
+    private final Map<Nondeterminism, String> reached = new LinkedHashMap<>();
+    private boolean reseeds;
+    private int steps;
+    private int depth;
+
+    /**
+     * The circumstances in which an instruction runs.
+     *
+     * @param condition the sources that decide whether it runs
+     * @param mayCatch whether it or one of its callers is inside a {@code try} block with a {@code catch}
+     */
+    record Context(CallChain.Site site, Value condition, boolean mayCatch) {
+        /** Returns a new local object of unknown class. */
+        Value allocate() {
+            return Value.of(new HeapObject.Local(site, null));
+        }
+
+        /** Loads a class that the instruction refers to; null if it is missing. */
+        @Nullable
+        Class<?> load(String internalName) {
+            try {
+                return Class.forName(
+                        internalName.replace('/', '.'),
+                        false,
+                        site.chain().type().getClassLoader());
+            } catch (ClassNotFoundException | LinkageError e) {
+                return null;
+            }
+        }
+    }
+
+    /**
+     * The result of the analysis.
+     *
+     * @param changes for each state field whose contents change, the first operation that changes them
+     * @param sources all non-deterministic inputs
+     * @param reached for each input that reaches state or result, what it reaches
+     */
+    record Findings(Map<String, String> changes, Set<Nondeterminism> sources, Map<Nondeterminism, String> reached) {}
+
+    private record Visit(CallChain chain, List<Value> arguments, Context context) {}
+
+    /**
+     * Prepares one analysis.
+     *
+     * @param entersWrites whether to follow calls of {@code @Write} methods
+     */
+    DataFlow(Class<?> bean, CodeWalk code, Predicate<Field> injected, boolean entersWrites) {
+        this.bean = bean;
+        this.code = code;
+        this.entersWrites = entersWrites;
+        this.fields = new FieldModel(this, injected);
+    }
+
+    /**
+     * Analyzes a method of the bean.
+     *
+     * @throws IOException if its code is unreadable or too large
+     */
+    Findings analyze(Method method) throws IOException {
+        Class<?> owner = method.getDeclaringClass();
+        String name = method.getName() + CodeWalk.descriptor(method);
+        CallChain chain = new CallChain(null, owner, name, isReviewed(bean) || isReviewed(owner, name));
+        Context context = new Context(new CallChain.Site(chain, -1), Value.NONE, false);
+        List<Value> arguments = new ArrayList<>(Collections.nCopies(method.getParameterCount(), Value.NONE));
+        arguments.addFirst(Value.of(new HeapObject.Bean(bean)));
+        int version;
+        // Only the last pass counts: it is the first that sees the complete heap.
+        do {
+            version = heap.version() + fields.version();
+            visited.clear();
+            changes.clear();
+            sources.clear();
+            reached.clear();
+            reaches(interpret(context, chain, name, arguments), "the result");
+        } while (version != heap.version() + fields.version());
+        sources.removeIf(source -> reseeds && source.kind() == Kind.RANDOM_FIELD);
+        return new Findings(changes, sources, reached);
+    }
+
+    Heap heap() {
+        return heap;
+    }
+
+    FieldModel fields() {
+        return fields;
+    }
+
+    void countStep() throws IOException {
+        if (++steps > STEPS_MAX) {
+            throw new IOException("it takes more than " + STEPS_MAX + " steps");
+        }
+    }
+
+    /** Records a non-deterministic input and returns its value. */
+    Value source(Context context, Kind kind, String what) {
+        if (context.site().chain().reviewed()) {
+            return Value.NONE;
+        }
+        Nondeterminism source = new Nondeterminism(kind, what, context.site().chain());
+        sources.add(source);
+        return new Value(Set.of(), Set.of(source));
+    }
+
+    /** Stores a value in a slot of an object, and records the change if the object is state. */
+    void change(Context context, Value target, String slot, Value value, String operation) {
+        heap.store(target, slot, value.dependingOn(context.condition()));
+        for (HeapObject object : target.objects()) {
+            if (object instanceof HeapObject.State(String field)) {
+                changes.putIfAbsent(field, operation + " in " + context.site().chain());
+                reachesState(context, value.dependingOn(target), field);
+            }
+        }
+    }
+
+    void reachesState(Context context, Value value, String field) {
+        reaches(value.dependingOn(context.condition()), "the state field " + field);
+    }
+
+    /** An exception is a result, unless it may be caught or only guards against a bug. */
+    void thrown(Context context, Value exception) {
+        boolean guard = exception.objects().stream()
+                .anyMatch(object -> object instanceof HeapObject.Local local
+                        && (local.type() == MatchException.class || local.type() == AssertionError.class));
+        if (!context.mayCatch() && !guard) {
+            reaches(exception, "a thrown exception");
+        }
+    }
+
+    private void reaches(Value value, String target) {
+        heap.deepSources(List.of(value)).sources().forEach(source -> reached.putIfAbsent(source, target));
+    }
+
+    Value create(Context context, ClassFile.Use use) {
+        return Value.of(new HeapObject.Local(context.site(), context.load(use.owner())));
+    }
+
+    Value lambda(Context context, String method, ClassFile.Use target, List<Value> captured) {
+        Value lambda = Value.of(new HeapObject.Lambda(context.site(), method, target, captured.size()));
+        for (int i = 0; i < captured.size(); i++) {
+            heap.store(lambda, "capture " + i, captured.get(i));
+        }
+        return lambda;
+    }
+
+    /** Calls a lambda. If it takes more arguments than are given, the last one is repeated. */
+    Value apply(Context context, HeapObject.Lambda lambda, List<Value> given) throws IOException {
+        ClassFile.Use target = lambda.target();
+        boolean constructs = target.opcode() == ClassFile.NEW;
+        List<Value> arguments = new ArrayList<>();
+        if (constructs) {
+            arguments.add(create(context, target));
+        }
+        for (int i = 0; i < lambda.captures(); i++) {
+            arguments.add(heap.load(Value.of(lambda), "capture " + i));
+        }
+        int count = Descriptor.of(target.descriptor()).parameters().size()
+                + (target.opcode() == ClassFile.INVOKESTATIC ? 0 : 1);
+        for (int i = 0; arguments.size() < count; i++) {
+            arguments.add(given.isEmpty() ? Value.NONE : given.get(Math.min(i, given.size() - 1)));
+        }
+        // A review covers the lambdas written in the reviewed method, wherever they are called.
+        Context inner = context;
+        if (lambda.site().chain().reviewed() && !context.site().chain().reviewed()) {
+            CallChain chain = context.site()
+                    .chain()
+                    .then(context.site().index(), lambda.site().chain().type(), "lambda$()", true);
+            inner = new Context(new CallChain.Site(chain, 0), context.condition(), context.mayCatch());
+        }
+        Value returned = call(inner, target, arguments);
+        return constructs ? arguments.getFirst() : returned;
+    }
+
+    /** Analyzes a call and returns its result. The receiver, if there is one, is the first argument. */
+    Value call(Context context, ClassFile.Use use, List<Value> arguments) throws IOException {
+        countStep();
+        Class<?> owner = context.load(use.owner());
+        if (owner == null) {
+            return context.allocate();
+        }
+        if (++depth > DEPTH_MAX) {
+            throw new IOException("its calls are nested more than " + DEPTH_MAX + " deep");
+        }
+        reseeds |= use.name().equals("setSeed");
+        Kind kind = kinds.computeIfAbsent(use, key -> Optional.ofNullable(Nondeterminism.of(key)))
+                .orElse(null);
+        Value returned;
+        if (kind != null) {
+            String what = use.name().equals("<init>")
+                    ? "new " + owner.getSimpleName()
+                    : owner.getSimpleName() + "." + use.name();
+            returned = jdk.call(context, owner, use, arguments, source(context, kind, what + "()"));
+        } else if (use.isVirtual()) {
+            returned = dispatch(context, owner, use, arguments);
+        } else {
+            returned = invoke(context, owner, use, arguments);
+        }
+        depth--;
+        return returned;
+    }
+
+    private Value dispatch(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments)
+            throws IOException {
+        Value receiver = arguments.getFirst();
+        Value returned = Value.NONE;
+        Value others = receiver.onlySources();
+        for (HeapObject object : receiver.objects()) {
+            Class<?> type =
+                    switch (object) {
+                        case HeapObject.Bean instance -> instance.type();
+                        case HeapObject.Local local -> local.type();
+                        default -> null;
+                    };
+            if (object instanceof HeapObject.Lambda lambda && lambda.method().equals(use.name())) {
+                returned = returned.or(apply(context, lambda, arguments.subList(1, arguments.size())));
+            } else if (type != null && isApplication(type) && owner.isAssignableFrom(type)) {
+                Value exact = Value.of(object).dependingOn(receiver);
+                returned = returned.or(invoke(context, type, use, withReceiver(exact, arguments)));
+            } else {
+                others = others.or(Value.of(object));
+            }
+        }
+        if (receiver.objects().isEmpty() || !others.objects().isEmpty()) {
+            for (Class<?> type : variants(owner)) {
+                returned = returned.or(invoke(context, type, use, withReceiver(others, arguments)));
+            }
+        }
+        return returned;
+    }
+
+    private static List<Value> withReceiver(Value receiver, List<Value> arguments) {
+        List<Value> replaced = new ArrayList<>(arguments);
+        replaced.set(0, receiver);
+        return replaced;
+    }
+
+    /** Returns a class and, if it is sealed, its subclasses. Enum constants are left out: callers often use just one. */
+    private List<Class<?>> variants(Class<?> type) {
+        List<Class<?>> variants = new ArrayList<>(List.of(type));
+        if (type.isSealed() && !type.isEnum() && isApplication(type)) {
+            for (Class<?> permitted : type.getPermittedSubclasses()) {
+                variants.addAll(variants(permitted));
+            }
+        }
+        return variants;
+    }
+
+    private Value invoke(Context context, Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
+        Class<?> owner = declaring(type, use.method());
+        if (owner == null) {
+            return jdk.call(context, type, use, arguments, Value.NONE);
+        }
+        CallChain caller = context.site().chain();
+        AnnotatedElement callee = executable(owner, use.method());
+        if (caller.contains(owner, use.method())
+                || (!entersWrites && callee != null && callee.isAnnotationPresent(Write.class))) {
+            return Value.NONE;
+        }
+        CallChain chain = caller.then(context.site().index(), owner, use.method(), isReviewed(owner, use.method()));
+        return interpret(context, chain, use.method(), arguments);
+    }
+
+    private Value interpret(Context context, CallChain chain, String method, List<Value> arguments) throws IOException {
+        Visit visit = new Visit(chain, List.copyOf(arguments), context);
+        Value returned = visited.get(visit);
+        if (returned == null) {
+            List<String> parameters =
+                    Descriptor.of(method.substring(method.indexOf('('))).parameters();
+            int receivers = arguments.size() - parameters.size();
+            List<Value> slots = new ArrayList<>(arguments.subList(0, receivers));
+            for (int i = 0; i < parameters.size(); i++) {
+                slots.addAll(Collections.nCopies(Descriptor.slots(parameters.get(i)), arguments.get(receivers + i)));
+            }
+            returned = new MethodInterpreter(this, code.file(chain.type()).body(method), chain, context).run(slots);
+            visited.put(visit, returned);
+        }
+        return returned;
+    }
+
+    /** Returns the application class or interface with the code of a method, or null. */
+    private @Nullable Class<?> declaring(@Nullable Class<?> type, String method) {
+        if (type == null || !isApplication(type)) {
+            return null;
+        }
+        try {
+            if (code.file(type).declares(method)) {
+                return type;
+            }
+        } catch (IOException e) {
+            return null;
+        }
+        Class<?> found = declaring(type.getSuperclass(), method);
+        for (Class<?> parent : type.getInterfaces()) {
+            found = found == null ? declaring(parent, method) : found;
+        }
+        return found;
+    }
+
+    /** The application is the bean's superclasses and the packages under the bean's root, such as {@code com.acme}. */
+    private boolean isApplication(Class<?> type) {
+        return !type.isArray()
+                && !JdkModel.isJdk(type)
+                && (root(type).equals(root(bean)) || type.isAssignableFrom(bean));
+    }
+
+    private static String root(Class<?> type) {
+        String[] names = type.getPackageName().split("\\.", -1);
+        return names.length > 1 && names[0].length() <= 3 ? names[0] + "." + names[1] : names[0];
+    }
+
+    private static boolean isReviewed(Class<?> owner, String method) {
+        return isReviewed(owner) || isReviewed(executable(owner, method));
+    }
+
+    private static boolean isReviewed(@Nullable AnnotatedElement element) {
+        DeterminismReviewed review = element == null ? null : element.getAnnotation(DeterminismReviewed.class);
+        return review != null && !review.value().isBlank();
+    }
+
+    private static @Nullable AnnotatedElement executable(Class<?> owner, String method) {
+        for (Method candidate : owner.getDeclaredMethods()) {
+            if (method.startsWith(candidate.getName())
+                    && method.equals(candidate.getName() + CodeWalk.descriptor(candidate))) {
+                return candidate;
+            }
+        }
+        for (Constructor<?> candidate : owner.getDeclaredConstructors()) {
+            String signature = Arrays.stream(candidate.getParameterTypes())
+                    .map(Class::descriptorString)
+                    .collect(Collectors.joining("", "<init>(", ")V"));
+            if (method.equals(signature)) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,102 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.DataFlow.Findings;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Reports reads that change the contents of state (problem 1120) and non-deterministic writes (1121 and 1122). */
+final class FlowCheck {
+    private static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
+
+    private final Class<?> bean;
+    private final MethodTable table;
+    private final CodeWalk code;
+    private final Predicate<Field> injected;
+    private final Problems problems;
+
+    FlowCheck(Class<?> bean, MethodTable table, CodeWalk code, Predicate<Field> injected, Problems problems) {
+        this.bean = bean;
+        this.table = table;
+        this.code = code;
+        this.injected = injected;
+        this.problems = problems;
+    }
+
+    void reads() {
+        for (Method read : table.reads().values()) {
+            analyze(read, false).ifPresent(findings -> findings.changes()
+                    .forEach((field, operation) -> problems.error(
+                            1120,
+                            table.where(read),
+                            "is a read and changes the contents of " + field + " by " + operation
+                                    + ", which would change one replica only. Make it a @Write, or change a"
+                                    + " copy")));
+        }
+    }
+
+    /**
+     * Checks every write.
+     *
+     * @param onlyWarn whether errors are lowered to warnings
+     * @param ownStorage whether the bean has snapshot methods, so that it may keep its state in files
+     */
+    void writes(boolean onlyWarn, boolean ownStorage) {
+        for (Method write : table.writes().values()) {
+            analyze(write, true).ifPresent(findings -> report(table.where(write), findings, onlyWarn, ownStorage));
+        }
+    }
+
+    private void report(String where, Findings findings, boolean onlyWarn, boolean ownStorage) {
+        Set<String> reported = new HashSet<>();
+        for (Nondeterminism source : findings.sources()) {
+            String target = findings.reached().get(source);
+            if (target == null || (ownStorage && source.kind() == Kind.IO) || !reported.add(source.what())) {
+                continue;
+            }
+            String text = uses(source) + ", which can differ between replicas and affects " + target + ". "
+                    + source.kind().remedy() + ACCEPT;
+            // Math.pow is exact for integer arguments, and a joined task may well be deterministic.
+            if (onlyWarn || source.kind() == Kind.POWER || source.kind() == Kind.THREADS) {
+                problems.warning(1122, where, text);
+            } else {
+                problems.error(1121, where, text);
+            }
+        }
+        for (Nondeterminism source : findings.sources()) {
+            if (source.kind().alwaysReported()
+                    && !(ownStorage && source.kind() == Kind.IO)
+                    && reported.add(source.what())) {
+                problems.warning(
+                        1122,
+                        where,
+                        uses(source) + ", which can differ between replicas. No effect on state or result was found. "
+                                + source.kind().remedy() + ACCEPT);
+            }
+        }
+    }
+
+    private static String uses(Nondeterminism source) {
+        return "uses " + source.what() + " in " + source.chain();
+    }
+
+    private Optional<Findings> analyze(Method method, boolean write) {
+        try {
+            return Optional.of(new DataFlow(bean, code, injected, write).analyze(method));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // Unusual bytecode or a missing optional class must not stop an application that may be correct.
+            problems.warning(
+                    1415,
+                    table.where(method),
+                    "is not checked for " + (write ? "determinism" : "changes inside state fields")
+                            + " because the analysis failed: " + e + ". Review it yourself");
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,316 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.extension.validation.DataFlow.Context;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Date;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.BaseStream;
+
+/**
+ * The effect of calls whose code the data-flow analysis does not read. It knows which JDK methods change an object, and
+ * which return a view, an element or a copy of a container. Any other JDK method returns a new object that depends on all
+ * its arguments. A library method returns a new object that depends only on its receiver.
+ */
+final class JdkModel {
+    private static final List<Class<?>> CONTAINERS = List.of(
+            Iterable.class,
+            Map.class,
+            Map.Entry.class,
+            Iterator.class,
+            Optional.class,
+            BaseStream.class,
+            AtomicReference.class);
+    private static final Pattern STORES = Pattern.compile("(add|put|offer|push|set|compute|merge|replace).*");
+    private static final Pattern REMOVES = Pattern.compile("(remove|poll).*|pop|take|retainAll|clear|sort|drainTo");
+    /** The mutators of atomics, string builders, bit sets and dates. */
+    private static final Pattern UPDATES = Pattern.compile(
+            "(set|getAnd|compareAnd|append|delete).*|.*AndGet|lazySet|add|increment|decrement|reset|insert|replace"
+                    + "|reverse|clear|flip|and|andNot|or|xor");
+
+    private static final Pattern STATIC_MUTATORS =
+            Pattern.compile("java/util/Collections\\.(sort|shuffle|reverse|swap|fill|rotate|addAll|copy|replaceAll)"
+                    + "|java/util/Arrays\\.(sort|parallelSort|fill|setAll|parallelSetAll)");
+    private static final Pattern VIEWS =
+            Pattern.compile("values|sequencedValues|iterator|listIterator|descending(Iterator|Map|Set)|reversed|subList"
+                    + "|(sub|head|tail)(Map|Set)");
+    private static final Pattern COPIES = Pattern.compile(
+            "stream|parallelStream|parallel|sequential|sorted|distinct|limit|skip|peek|filter|takeWhile|dropWhile"
+                    + "|findFirst|findAny|min|max|toList|toArray|clone");
+    private static final Pattern STATIC_COPIES = Pattern.compile(
+            "java/util/((List|Set|Map)\\.copyOf|Collections\\.unmodifiable\\w+|Arrays\\.(copyOf|copyOfRange|stream))");
+    private static final Pattern FACTORIES =
+            Pattern.compile("java/util/(List|Set|Optional|stream/Stream)\\.of(Nullable)?");
+    private static final Pattern ELEMENTS = Pattern.compile(
+            "get(First|Last|Value|OrDefault)?|next|previous|first|last|peek(First|Last)?|element|floor|ceiling|higher"
+                    + "|lower|orElse(Get|Throw)?");
+    private static final Pattern ELEMENT_COLLECTORS =
+            Pattern.compile("java/util/stream/Collectors\\.to(Unmodifiable)?(List|Set|Collection)");
+    private static final Set<String> MAPPERS = Set.of("map", "mapToObj", "mapToInt", "mapToLong", "mapToDouble");
+    /** The slot that marks a collector whose result holds the elements of the stream. */
+    private static final String KEEPS_ELEMENTS = "[keeps elements]";
+
+    private final DataFlow flow;
+    private final Heap heap;
+
+    /**
+     * One call.
+     *
+     * @param receiver {@link Value#NONE} for a static method
+     * @param arguments the arguments without the receiver
+     * @param source the non-determinism that the method itself introduces
+     */
+    private record Call(
+            Context context,
+            Class<?> type,
+            ClassFile.Use use,
+            Descriptor descriptor,
+            Value receiver,
+            List<Value> arguments,
+            Value source) {
+        String name() {
+            return use.name();
+        }
+
+        boolean is(Pattern method) {
+            return method.matcher(use.name()).matches();
+        }
+
+        boolean isStatic(Pattern ownerAndMethod) {
+            return ownerAndMethod.matcher(use.owner() + "." + use.name()).matches();
+        }
+
+        boolean on(Class<?> parent) {
+            return use.opcode() != ClassFile.INVOKESTATIC && parent.isAssignableFrom(type);
+        }
+
+        boolean onContainer() {
+            return type.isArray() || CONTAINERS.stream().anyMatch(this::on);
+        }
+
+        String parameter(int index) {
+            return descriptor.parameters().get(index);
+        }
+    }
+
+    JdkModel(DataFlow flow, Heap heap) {
+        this.flow = flow;
+        this.heap = heap;
+    }
+
+    static boolean isJdk(Class<?> type) {
+        return type.getName().startsWith("java.");
+    }
+
+    /** Returns the result of a call. The receiver, if there is one, is the first of {@code all}. */
+    Value call(Context context, Class<?> type, ClassFile.Use use, List<Value> all, Value source) throws IOException {
+        boolean isStatic = use.opcode() == ClassFile.INVOKESTATIC;
+        Call call = new Call(
+                context,
+                type,
+                use,
+                Descriptor.of(use.descriptor()),
+                isStatic ? Value.NONE : all.getFirst(),
+                all.subList(isStatic ? 0 : 1, all.size()),
+                source);
+        Value computed = callbacks(call);
+        Value returned;
+        if (use.name().equals("<init>")) {
+            construct(call);
+            returned = Value.NONE;
+        } else if (mutates(call)) {
+            returned = mutate(call, computed);
+        } else if (call.onContainer()) {
+            returned = query(call, computed);
+        } else if (isJdk(type)) {
+            returned = function(call, computed);
+        } else {
+            returned = context.allocate().dependingOn(call.receiver());
+        }
+        returned = returned.dependingOn(source);
+        return Descriptor.isReference(call.descriptor().result()) ? returned : returned.onlySources();
+    }
+
+    /** Calls the lambdas among the arguments and returns their results. A lambda passed as Object is only stored. */
+    private Value callbacks(Call call) throws IOException {
+        Value results = Value.NONE;
+        for (int i = 0; i < call.arguments().size(); i++) {
+            for (HeapObject object : call.arguments().get(i).objects()) {
+                if (object instanceof HeapObject.Lambda lambda
+                        && !call.parameter(i).equals(Descriptor.OBJECT)) {
+                    Context outer = call.context();
+                    Context inner =
+                            new Context(outer.site(), outer.condition().dependingOn(call.receiver()), outer.mayCatch());
+                    results = results.or(flow.apply(inner, lambda, callbackArguments(call)));
+                }
+            }
+        }
+        return results;
+    }
+
+    private List<Value> callbackArguments(Call call) {
+        Value elements = heap.load(call.receiver(), Heap.ELEMENTS);
+        if (!call.onContainer() || Set.of("collect", "reduce", "mapMulti").contains(call.name())) {
+            // One parameter may be an accumulator, which is not an element.
+            return List.of(elements.onlySources());
+        }
+        if (!call.on(Map.class) || call.name().equals("merge")) {
+            return List.of(elements);
+        }
+        Value keys =
+                call.name().startsWith("compute") ? call.arguments().getFirst() : heap.load(call.receiver(), Heap.KEYS);
+        return List.of(keys, elements);
+    }
+
+    private void construct(Call call) {
+        heap.store(call.receiver(), Heap.ELEMENTS, call.source());
+        if (call.onContainer()) {
+            fill(call, call.receiver());
+        } else if (isJdk(call.type())) {
+            heap.store(call.receiver(), Heap.ELEMENTS, heap.deepSources(call.arguments()));
+        }
+    }
+
+    /** Stores the arguments of a call in a container: single elements, or the contents of other containers. */
+    private void fill(Call call, Value container) {
+        for (int i = 0; i < call.arguments().size(); i++) {
+            Value argument = call.arguments().get(i);
+            if (call.parameter(i).equals(Descriptor.OBJECT)) {
+                heap.store(container, i == 0 && call.on(Map.class) ? Heap.KEYS : Heap.ELEMENTS, argument);
+            } else if (Descriptor.isReference(call.parameter(i))) {
+                copyContents(argument, container);
+            }
+        }
+    }
+
+    private void copyContents(Value from, Value to) {
+        heap.store(to, Heap.KEYS, heap.load(from, Heap.KEYS));
+        heap.store(to, Heap.ELEMENTS, heap.load(from, Heap.ELEMENTS));
+    }
+
+    private static boolean mutates(Call call) {
+        boolean updatable = call.on(StringBuilder.class)
+                || call.on(BitSet.class)
+                || call.on(Date.class)
+                || (call.on(Object.class) && call.type().getPackageName().equals("java.util.concurrent.atomic"));
+        return updatable ? call.is(UPDATES) : call.onContainer() && (call.is(STORES) || call.is(REMOVES));
+    }
+
+    private Value mutate(Call call, Value computed) {
+        Value receiver = call.receiver();
+        Value inputs = inputs(call, computed);
+        boolean stores = call.onContainer() && call.is(STORES);
+        if (stores) {
+            fill(call, receiver);
+            heap.store(receiver, Heap.ELEMENTS, computed);
+        }
+        // A local container keeps its elements apart, so that one non-deterministic field does not spread to the
+        // others.
+        boolean state = receiver.objects().stream().anyMatch(HeapObject.State.class::isInstance);
+        change(call, receiver, stores && !state ? Value.NONE : inputs);
+        if (call.on(StringBuilder.class) || call.name().endsWith("Entry")) {
+            return receiver;
+        }
+        Value returned = heap.load(receiver, Heap.ELEMENTS);
+        return stores && !state ? returned : returned.dependingOn(inputs);
+    }
+
+    private void change(Call call, Value target, Value value) {
+        flow.change(call.context(), target, Heap.ELEMENTS, value, call.type().getSimpleName() + "." + call.name());
+    }
+
+    /** Returns the sources of the arguments and of the results of their lambdas. */
+    private Value inputs(Call call, Value computed) {
+        List<Value> all = new ArrayList<>(call.arguments());
+        all.add(computed);
+        all.add(call.source());
+        return heap.deepSources(all);
+    }
+
+    private Value query(Call call, Value computed) {
+        String name = call.name();
+        Value receiver = call.receiver();
+        Value inputs = inputs(call, computed);
+        Value created = call.context().allocate().dependingOn(receiver);
+        if (name.equals("size") || name.equals("isEmpty") || name.equals("hasNext")) {
+            return receiver.onlySources();
+        }
+        if (call.is(VIEWS) || (call.on(Map.class) && name.endsWith("Entry"))) {
+            // A map also stands for its entries.
+            return receiver.dependingOn(inputs);
+        }
+        if (call.on(Map.class) && name.endsWith("Set")) {
+            boolean keys = name.endsWith("eySet");
+            return view(call, keys ? heap.load(receiver, Heap.KEYS) : receiver);
+        }
+        if (name.endsWith("Key") && call.descriptor().result().equals(Descriptor.OBJECT)) {
+            return heap.load(receiver, Heap.KEYS).dependingOn(inputs);
+        }
+        if (call.is(ELEMENTS) && call.descriptor().result().equals(Descriptor.OBJECT)) {
+            Value element = heap.load(receiver, Heap.ELEMENTS);
+            if (name.equals("orElseThrow")) {
+                flow.thrown(call.context(), computed);
+                return element;
+            }
+            boolean fallback = name.equals("orElse") || name.equals("getOrDefault");
+            return element.or(fallback ? call.arguments().getLast() : computed).dependingOn(inputs);
+        }
+        if (call.is(COPIES) || (name.equals("collect") && keepsElements(call))) {
+            copyContents(receiver, created);
+            return created.dependingOn(inputs);
+        }
+        if (MAPPERS.contains(name) || name.equals("flatMap")) {
+            heap.store(created, Heap.ELEMENTS, name.equals("flatMap") ? heap.load(computed, Heap.ELEMENTS) : computed);
+            return created;
+        }
+        return created.dependingOn(inputs).dependingOn(heap.deepSources(List.of(receiver)));
+    }
+
+    /** Returns the key set or entry set of a map. A view of state is state itself. */
+    private Value view(Call call, Value elements) {
+        Value view = call.receiver().onlySources();
+        for (HeapObject object : call.receiver().objects()) {
+            view = view.or(
+                    object instanceof HeapObject.State
+                            ? Value.of(object)
+                            : call.context().allocate());
+        }
+        heap.store(view, Heap.ELEMENTS, elements);
+        return view;
+    }
+
+    private boolean keepsElements(Call call) {
+        return heap.load(call.arguments().getFirst(), KEEPS_ELEMENTS).objects().stream()
+                .anyMatch(HeapObject.Local.class::isInstance);
+    }
+
+    private Value function(Call call, Value computed) {
+        String method = call.use().owner() + "." + call.name();
+        List<Value> arguments = call.arguments();
+        Value created = call.context().allocate();
+        Value inputs = inputs(call, computed).dependingOn(heap.deepSources(List.of(call.receiver())));
+        if (call.isStatic(STATIC_MUTATORS) || call.name().equals("nextBytes")) {
+            change(call, arguments.getFirst(), inputs);
+        } else if (method.equals("java/lang/System.arraycopy")) {
+            change(call, arguments.get(2), heap.load(arguments.getFirst(), Heap.ELEMENTS));
+        } else if (method.equals("java/util/Objects.requireNonNull") || method.equals("java/util/Arrays.asList")) {
+            return arguments.getFirst();
+        } else if (call.isStatic(STATIC_COPIES)) {
+            copyContents(arguments.getFirst(), created);
+            return created.dependingOn(arguments.getFirst());
+        } else if (call.isStatic(FACTORIES)) {
+            fill(call, created);
+            return created;
+        } else if (call.isStatic(ELEMENT_COLLECTORS)) {
+            heap.store(created, KEEPS_ELEMENTS, created);
+        }
+        return created.dependingOn(inputs);
+    }
+}

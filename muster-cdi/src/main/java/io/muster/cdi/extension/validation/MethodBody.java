@@ -1,0 +1,115 @@
+package io.muster.cdi.extension.validation;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The decoded instructions of one method and their control flow. Positions are indexes into the instruction list. */
+final class MethodBody {
+    private static final int ATHROW = 191;
+
+    private final int locals;
+    private final List<Instruction> instructions;
+    private final List<Handler> handlers;
+    private @Nullable List<BitSet> postDominators;
+
+    /**
+     * One instruction.
+     *
+     * @param opcode the opcode; short and wide forms of loads and stores are replaced by the general form
+     * @param operand the local variable, or the dimensions of a new array
+     * @param use the field, method, class or call site that it refers to
+     * @param lambda the method that implements the lambda it creates; the opcode is {@code new} for a constructor
+     * @param successors the instructions that can follow if it throws nothing
+     */
+    record Instruction(
+            int opcode,
+            int operand,
+            ClassFile.@Nullable Use use,
+            ClassFile.@Nullable Use lambda,
+            List<Integer> successors) {}
+
+    /**
+     * An exception handler for the instructions from {@code start} to before {@code end}.
+     *
+     * @param catches false for a {@code finally} block, which throws the exception again
+     */
+    record Handler(int start, int end, int target, boolean catches) {
+        boolean covers(int index) {
+            return start <= index && index < end;
+        }
+    }
+
+    MethodBody(int locals, List<Instruction> instructions, List<Handler> handlers) {
+        this.locals = locals;
+        this.instructions = instructions;
+        this.handlers = handlers;
+    }
+
+    int locals() {
+        return locals;
+    }
+
+    List<Instruction> instructions() {
+        return instructions;
+    }
+
+    List<Handler> handlers() {
+        return handlers;
+    }
+
+    /** Returns whether an instruction is inside a {@code try} block that has a {@code catch}. */
+    boolean mayCatch(int index) {
+        return handlers.stream().anyMatch(handler -> handler.catches() && handler.covers(index));
+    }
+
+    /** Returns the instructions between a branch and the point where its paths meet again. */
+    BitSet controlledBy(int branch) {
+        BitSet always = postDominators().get(branch);
+        BitSet region = new BitSet();
+        Deque<Integer> open = new ArrayDeque<>(instructions.get(branch).successors());
+        while (!open.isEmpty()) {
+            int at = open.remove();
+            if (!always.get(at) && !region.get(at)) {
+                region.set(at);
+                open.addAll(instructions.get(at).successors());
+            }
+        }
+        return region;
+    }
+
+    /** Paths that throw are ignored. Otherwise one argument check would extend a region to the end of the method. */
+    private List<BitSet> postDominators() {
+        if (postDominators != null) {
+            return postDominators;
+        }
+        int count = instructions.size();
+        List<BitSet> sets = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            sets.add(all(count));
+        }
+        boolean changed = true;
+        while (changed) {
+            changed = false;
+            for (int i = count - 1; i >= 0; i--) {
+                Instruction instruction = instructions.get(i);
+                boolean returns = instruction.successors().isEmpty() && instruction.opcode() != ATHROW;
+                BitSet next = returns ? new BitSet() : all(count);
+                instruction.successors().forEach(successor -> next.and(sets.get(successor)));
+                next.set(i);
+                changed |= !next.equals(sets.set(i, next));
+            }
+        }
+        postDominators = sets;
+        return sets;
+    }
+
+    private static BitSet all(int count) {
+        BitSet set = new BitSet(count);
+        set.set(0, count);
+        return set;
+    }
+}

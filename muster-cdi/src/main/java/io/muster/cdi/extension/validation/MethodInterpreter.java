@@ -1,0 +1,228 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.extension.validation.MethodBody.Instruction;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Runs one call of a method on {@link Value}s instead of real values, along all its paths, until no variable gains
+ * anything. Calls and field accesses go to {@link DataFlow}. The numbers are the opcodes of JVMS 6.5.
+ */
+final class MethodInterpreter {
+    /** Slots popped and pushed by the conversions and comparisons, opcodes 133 to 152. */
+    private static final String POPS = "11122211122211142244";
+
+    private static final String PUSHES = "21211212212111111111";
+
+    private final DataFlow flow;
+    private final MethodBody body;
+    private final CallChain chain;
+    private final DataFlow.Context outer;
+    /** The variables, followed by the operand stack, before each instruction that was reached. */
+    private final Map<Integer, List<Value>> frames = new HashMap<>();
+    /** For each instruction, the sources of the branches in this method that decide whether it runs. */
+    private final Value[] conditions;
+
+    private final BitSet pending = new BitSet();
+    private List<Value> frame = new ArrayList<>();
+    private int index;
+    private Value result = Value.NONE;
+
+    MethodInterpreter(DataFlow flow, MethodBody body, CallChain chain, DataFlow.Context outer) {
+        this.flow = flow;
+        this.body = body;
+        this.chain = chain;
+        this.outer = outer;
+        this.conditions = new Value[body.instructions().size()];
+        Arrays.fill(conditions, Value.NONE);
+    }
+
+    /** Runs the method with its arguments, one per slot, and returns its result. */
+    Value run(List<Value> arguments) throws IOException {
+        List<Value> first = new ArrayList<>(arguments);
+        first.addAll(Collections.nCopies(body.locals() - arguments.size(), Value.NONE));
+        merge(0, first);
+        while (!pending.isEmpty()) {
+            index = pending.nextSetBit(0);
+            pending.clear(index);
+            flow.countStep();
+            frame = new ArrayList<>(Objects.requireNonNull(frames.get(index)));
+            for (MethodBody.Handler handler : body.handlers()) {
+                if (handler.covers(index)) {
+                    List<Value> caught = new ArrayList<>(frame.subList(0, body.locals()));
+                    caught.add(Value.NONE);
+                    merge(handler.target(), caught);
+                }
+            }
+            Instruction instruction = body.instructions().get(index);
+            execute(instruction);
+            instruction.successors().forEach(next -> merge(next, frame));
+        }
+        return result;
+    }
+
+    private void merge(int target, List<Value> incoming) {
+        List<Value> known = frames.get(target);
+        List<Value> merged = new ArrayList<>(incoming);
+        for (int i = 0; known != null && i < merged.size(); i++) {
+            merged.set(i, known.get(i).or(merged.get(i)));
+        }
+        if (!merged.equals(known)) {
+            frames.put(target, merged);
+            pending.set(target);
+        }
+    }
+
+    private void execute(Instruction instruction) throws IOException {
+        int opcode = instruction.opcode();
+        int variable = instruction.operand();
+        Value condition = conditions[index];
+        if (opcode >= 1 && opcode <= 20) {
+            // A comparison compiles to a branch between two constants, so a constant depends on its condition.
+            push(condition, opcode == 9 || opcode == 10 || opcode == 14 || opcode == 15 || opcode == 20 ? 2 : 1);
+        } else if (opcode >= 21 && opcode <= 25) {
+            push(frame.get(variable), width(opcode - 21));
+        } else if (opcode >= 46 && opcode <= 53) {
+            Value position = pop(1);
+            Value element = flow.heap().load(pop(1), Heap.ELEMENTS).dependingOn(position);
+            push(opcode == 50 ? element : element.onlySources(), width(opcode - 46));
+        } else if (opcode >= 54 && opcode <= 58) {
+            Value value = pop(width(opcode - 54));
+            frame.set(variable, value.dependingOn(condition));
+        } else if (opcode >= 79 && opcode <= 86) {
+            Value element = pop(width(opcode - 79)).dependingOn(pop(1));
+            flow.change(context(), pop(1), Heap.ELEMENTS, element, "an array store");
+        } else if (opcode >= 89 && opcode <= 94) {
+            int count = opcode < 92 ? 1 : 2;
+            List<Value> top = List.copyOf(frame.subList(frame.size() - count, frame.size()));
+            frame.addAll(frame.size() - count - (opcode - 89) % 3, top);
+        } else if (opcode >= 96 && opcode <= 131) {
+            int width = 1 + opcode % 2;
+            int second = opcode >= 120 && opcode <= 125 ? 1 : width;
+            push(pop(opcode >= 116 && opcode <= 119 ? width : width + second), width);
+        } else if (opcode >= 133 && opcode <= 152) {
+            push(pop(POPS.charAt(opcode - 133) - '0'), PUSHES.charAt(opcode - 133) - '0');
+        } else if (opcode >= 153 && opcode <= 166) {
+            branch(pop(opcode <= 158 ? 1 : 2));
+        } else if (opcode >= 172 && opcode <= 176) {
+            result = result.or(pop(width(opcode - 172)));
+        } else if (opcode >= 178 && opcode <= 187) {
+            member(instruction, Objects.requireNonNull(instruction.use()));
+        } else {
+            other(instruction);
+        }
+    }
+
+    private void other(Instruction instruction) throws IOException {
+        int operand = instruction.operand();
+        switch (instruction.opcode()) {
+            case 0, 177, 192 -> {}
+            case 87, 194, 195 -> pop(1);
+            case 88 -> pop(2);
+            case 95 -> Collections.swap(frame, frame.size() - 1, frame.size() - 2);
+            case 132 -> frame.set(operand, frame.get(operand).dependingOn(conditions[index]));
+            case 167, 200 -> {
+                // A value that stays on the stack across a jump is the result of a conditional expression.
+                if (frame.size() > body.locals()) {
+                    push(pop(1).dependingOn(conditions[index]), 1);
+                }
+            }
+            case 170, 171, 198, 199 -> branch(pop(1));
+            case 188, 189 -> push(context().allocate().dependingOn(pop(1)), 1);
+            case 197 -> {
+                Value array = context().allocate();
+                flow.heap().store(array, Heap.ELEMENTS, array);
+                push(array.dependingOn(pop(operand)), 1);
+            }
+            case 190, 193 -> push(pop(1).onlySources(), 1);
+            case 191 -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
+            default -> throw new IOException("unsupported instruction " + instruction.opcode());
+        }
+    }
+
+    private void member(Instruction instruction, ClassFile.Use use) throws IOException {
+        int width = Descriptor.slots(use.descriptor());
+        switch (instruction.opcode()) {
+            case 178 -> push(flow.fields().loadStatic(context(), use), width);
+            case 179 -> {
+                pop(width);
+                flow.fields().storeStatic(use);
+            }
+            case 180 -> push(flow.fields().load(context(), use, pop(1)), width);
+            case ClassFile.PUTFIELD -> {
+                Value value = pop(width);
+                flow.fields().store(context(), use, pop(1), value);
+            }
+            case ClassFile.NEW -> push(flow.create(context(), use), 1);
+            default -> call(instruction, use);
+        }
+    }
+
+    private void call(Instruction instruction, ClassFile.Use use) throws IOException {
+        Descriptor descriptor = Descriptor.of(use.descriptor());
+        List<Value> arguments = new ArrayList<>();
+        for (String parameter : descriptor.parameters().reversed()) {
+            arguments.addFirst(pop(Descriptor.slots(parameter)));
+        }
+        ClassFile.Use lambda = instruction.lambda();
+        Value returned;
+        if (lambda != null) {
+            returned = flow.lambda(context(), use.name(), lambda, arguments);
+        } else if (use.opcode() == ClassFile.INVOKEDYNAMIC) {
+            // String concatenation, a pattern switch, or a generated method of a record.
+            returned = use.name().endsWith("Switch")
+                    ? arguments.getFirst().onlySources()
+                    : flow.heap().deepSources(arguments);
+        } else {
+            if (use.opcode() != ClassFile.INVOKESTATIC) {
+                arguments.addFirst(pop(1));
+            }
+            returned = flow.call(context(), use, arguments);
+        }
+        push(returned, Descriptor.slots(descriptor.result()));
+    }
+
+    private void branch(Value tested) {
+        if (tested.sources().isEmpty()) {
+            return;
+        }
+        body.controlledBy(index).stream().forEach(controlled -> {
+            Value condition = conditions[controlled].dependingOn(tested);
+            if (!condition.equals(conditions[controlled]) && frames.containsKey(controlled)) {
+                pending.set(controlled);
+            }
+            conditions[controlled] = condition;
+        });
+    }
+
+    private DataFlow.Context context() {
+        return new DataFlow.Context(
+                new CallChain.Site(chain, index),
+                outer.condition().dependingOn(conditions[index]),
+                outer.mayCatch() || body.mayCatch(index));
+    }
+
+    /** Typed instructions come in the order int, long, float, double, reference. */
+    private static int width(int type) {
+        return type == 1 || type == 3 ? 2 : 1;
+    }
+
+    private void push(Value value, int slots) {
+        frame.addAll(Collections.nCopies(slots, value));
+    }
+
+    private Value pop(int slots) {
+        Value value = Value.NONE;
+        for (int i = 0; i < slots; i++) {
+            value = value.or(frame.removeLast());
+        }
+        return value;
+    }
+}

@@ -1,0 +1,114 @@
+package io.muster.cdi.extension;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.Container;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.DeploymentReader;
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import jakarta.enterprise.inject.spi.BeanManager;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.eclipse.microprofile.config.Config;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class FlowCheckTest {
+    private static Container container;
+
+    @BeforeAll
+    static void start() {
+        container = Container.of();
+    }
+
+    @AfterAll
+    static void stop() {
+        container.close();
+    }
+
+    @Test
+    void readThatChangesWhatAStateFieldHoldsIsAnError() {
+        List<String> found = problems(FlowBeans.ChangingReads.class, "warn");
+        assertOnePerMethod("error MUSTER-1120", FlowBeans.ChangingReads.class, found);
+        assertHas(found, "changes the contents of Shop.names by List.add in ChangingReads.helper -> Shop.fill,");
+    }
+
+    @Test
+    void typicalBeanHasNoProblem() {
+        assertEquals(List.of(), problems(FlowBeans.Typical.class, "error"));
+    }
+
+    @Test
+    void nondeterminismThatReachesStateOrResultIsAnError() {
+        List<String> found = problems(FlowBeans.Diverging.class, "error");
+        assertOnePerMethod("error MUSTER-1121", FlowBeans.Diverging.class, found);
+        assertHas(
+                found,
+                "uses UUID.randomUUID() in Diverging.deep -> Ids.next -> Ids.random, which can differ between"
+                        + " replicas and affects the state field Shop.names. Use ApplyContext.nextUuid().");
+        assertHas(found, "affects the result. Inject a @Deterministic Clock");
+    }
+
+    @Test
+    void otherNondeterminismIsAWarning() {
+        assertOnePerMethod("warning MUSTER-1122", FlowBeans.Timing.class, problems(FlowBeans.Timing.class, "error"));
+    }
+
+    @Test
+    void keyLowersErrorsToWarnings() {
+        assertOnePerMethod(
+                "warning MUSTER-1122", FlowBeans.Diverging.class, problems(FlowBeans.Diverging.class, "warn"));
+    }
+
+    @Test
+    void reviewAcceptsOnlyTheReviewedCode() {
+        assertEquals(
+                List.of("error MUSTER-1121 Reviewed.besideReviewed"),
+                places(problems(FlowBeans.Reviewed.class, "error")));
+    }
+
+    @Test
+    void codeBeyondTheLimitIsAcceptedWithAWarning() {
+        assertOnePerMethod("warning MUSTER-1415", FlowBeans.Huge.class, problems(FlowBeans.Huge.class, "error"));
+    }
+
+    private static void assertHas(List<String> found, String text) {
+        assertTrue(found.stream().anyMatch(line -> line.contains(text)), () -> String.join("\n", found));
+    }
+
+    private static void assertOnePerMethod(String problem, Class<?> bean, List<String> found) {
+        List<String> expected = Arrays.stream(bean.getDeclaredMethods())
+                .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
+                .map(method -> problem + " " + bean.getSimpleName() + "." + method.getName())
+                .sorted()
+                .toList();
+        assertEquals(expected, places(found), () -> String.join("\n", found));
+    }
+
+    private static List<String> places(List<String> found) {
+        return found.stream()
+                .map(line -> line.substring(0, line.indexOf('(')))
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> problems(Class<?> bean, String determinism) {
+        Map<String, String> properties = Map.of("muster.preset", "testing", "muster.checks.determinism", determinism);
+        Config config = new SmallRyeConfigBuilder()
+                .withSources(new PropertiesConfigSource(properties, "test", 500))
+                .build();
+        BeanManager manager = container.get(BeanManager.class);
+        Problems problems = new Problems();
+        new DeploymentReader(manager, config, problems).read(List.of(manager.createAnnotatedType(bean)), List.of());
+        List<String> found = new ArrayList<>();
+        problems.warnings().forEach(line -> found.add("warning " + line));
+        problems.rejection().ifPresent(rejection -> rejection.problems().forEach(line -> found.add("error " + line)));
+        return found;
+    }
+}
