@@ -32,6 +32,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class DifferingReplicasTest {
     /** Asks a clock of its own. */
     @Replicated
+    @DeterminismReviewed("diverges on purpose, to test the check at run time")
     public static class Visits {
         private final Map<String, Instant> last = new TreeMap<>();
 
@@ -43,6 +44,7 @@ class DifferingReplicasTest {
 
     /** Notes milliseconds, which are the same on all nodes more often than not. */
     @Replicated
+    @DeterminismReviewed("diverges on purpose, to test the check at run time")
     public static class Stamps {
         private long last;
 
@@ -75,6 +77,7 @@ class DifferingReplicasTest {
 
     /** Asks for the configuration of its own node. */
     @Replicated
+    @DeterminismReviewed("diverges on purpose, to test the check at run time")
     public static class Orders {
         private final List<String> taken = new ArrayList<>();
 
@@ -89,6 +92,7 @@ class DifferingReplicasTest {
 
     /** Draws ids that nobody can draw again. */
     @Replicated
+    @DeterminismReviewed("diverges on purpose, to test the check at run time")
     public static class Tickets {
         private int sold;
 

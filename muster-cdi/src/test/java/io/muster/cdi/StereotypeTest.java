@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.guard.MissingExtensionInterceptor;
 import jakarta.enterprise.inject.Stereotype;
+import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.net.URL;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -72,9 +76,16 @@ class StereotypeTest {
 
     @Test
     void withoutTheExtensionEveryInjectedCallFails() {
+        // Discovery stays on, so the container has to find the guard through the module's beans.xml.
+        ClassLoader withoutServices = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            public Enumeration<URL> getResources(String name) throws IOException {
+                return name.endsWith(".spi.Extension") ? Collections.emptyEnumeration() : super.getResources(name);
+            }
+        };
         try (WeldContainer weld = new Weld(UUID.randomUUID().toString())
-                .disableDiscovery()
-                .addBeanClasses(Visits.class, MissingExtensionInterceptor.class)
+                .setClassLoader(withoutServices)
+                .addBeanClasses(Visits.class)
                 .initialize()) {
             Visits visits = weld.select(Visits.class).get();
             String message =

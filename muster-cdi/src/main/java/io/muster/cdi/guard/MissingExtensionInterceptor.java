@@ -7,8 +7,8 @@ import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
 
 /**
- * Rejects every call of a replicated bean. The extension vetoes this interceptor, so it runs only where the extension is
- * missing and the bean would otherwise be a plain local bean.
+ * Rejects every call of a replicated bean. The extension vetoes this interceptor, so it runs only where the extension
+ * is missing and the bean would otherwise be a plain local bean.
  */
 @RequiresExtension
 @Interceptor

@@ -46,8 +46,8 @@ class FlowCheckTest {
 
     @Test
     void nondeterminismThatReachesStateOrResultIsAnError() {
-        List<String> found = problems(FlowBeans.Diverging.class, "error");
-        assertOnePerMethod("error MUSTER-1121", FlowBeans.Diverging.class, found);
+        List<String> found = problems(NondeterministicBeans.Diverging.class, "error");
+        assertOnePerMethod("error MUSTER-1121", NondeterministicBeans.Diverging.class, found);
         assertHas(
                 found,
                 "uses UUID.randomUUID() in Diverging.deep -> Ids.next -> Ids.random, which can differ between"
@@ -57,25 +57,33 @@ class FlowCheckTest {
 
     @Test
     void otherNondeterminismIsAWarning() {
-        assertOnePerMethod("warning MUSTER-1122", FlowBeans.Timing.class, problems(FlowBeans.Timing.class, "error"));
+        assertOnePerMethod(
+                "warning MUSTER-1122",
+                NondeterministicBeans.Timing.class,
+                problems(NondeterministicBeans.Timing.class, "error"));
     }
 
     @Test
     void keyLowersErrorsToWarnings() {
         assertOnePerMethod(
-                "warning MUSTER-1122", FlowBeans.Diverging.class, problems(FlowBeans.Diverging.class, "warn"));
+                "warning MUSTER-1122",
+                NondeterministicBeans.Diverging.class,
+                problems(NondeterministicBeans.Diverging.class, "warn"));
     }
 
     @Test
     void reviewAcceptsOnlyTheReviewedCode() {
         assertEquals(
                 List.of("error MUSTER-1121 Reviewed.besideReviewed"),
-                places(problems(FlowBeans.Reviewed.class, "error")));
+                places(problems(NondeterministicBeans.Reviewed.class, "error")));
     }
 
     @Test
     void codeBeyondTheLimitIsAcceptedWithAWarning() {
-        assertOnePerMethod("warning MUSTER-1415", FlowBeans.Huge.class, problems(FlowBeans.Huge.class, "error"));
+        assertOnePerMethod(
+                "warning MUSTER-1415",
+                NondeterministicBeans.Huge.class,
+                problems(NondeterministicBeans.Huge.class, "error"));
     }
 
     private static void assertHas(List<String> found, String text) {

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method together with the calls that lead to it. The analysis visits a method once per chain, so a helper can receive
- * state from one caller and a local copy from another. Equal chains are the same instance.
+ * A method together with the calls that lead to it. The analysis visits a method once per chain, so a helper can
+ * receive state from one caller and a local copy from another. Equal chains are the same instance.
  */
 final class CallChain {
     private final @Nullable CallChain caller;

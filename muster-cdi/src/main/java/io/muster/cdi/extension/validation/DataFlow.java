@@ -8,6 +8,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -279,13 +280,17 @@ final class DataFlow {
         return replaced;
     }
 
-    /** Returns a class and, if it is sealed, its subclasses. Enum constants are left out: callers often use just one. */
+    /** Returns the classes that a receiver may have. Enum constants are left out: callers often use just one. */
     private List<Class<?>> variants(Class<?> type) {
-        List<Class<?>> variants = new ArrayList<>(List.of(type));
-        if (type.isSealed() && !type.isEnum() && isApplication(type)) {
-            for (Class<?> permitted : type.getPermittedSubclasses()) {
-                variants.addAll(variants(permitted));
-            }
+        if (!type.isSealed() || type.isEnum() || !isApplication(type)) {
+            return List.of(type);
+        }
+        List<Class<?>> variants = new ArrayList<>();
+        if (!Modifier.isAbstract(type.getModifiers())) {
+            variants.add(type);
+        }
+        for (Class<?> permitted : type.getPermittedSubclasses()) {
+            variants.addAll(variants(permitted));
         }
         return variants;
     }

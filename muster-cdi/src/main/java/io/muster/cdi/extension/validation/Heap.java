@@ -45,8 +45,8 @@ final class Heap {
     }
 
     /**
-     * A deep copy often starts as a shallow copy whose parts are then replaced. Slots do not record the order of stores,
-     * so a slot that has held both state and a local object is assumed to hold the local object.
+     * A deep copy often starts as a shallow copy whose parts are then replaced. Slots do not record the order of
+     * stores, so a slot that has held both state and a local object is assumed to hold the local object.
      */
     private static Value withoutReplacedState(Value content) {
         if (content.objects().stream().noneMatch(HeapObject.Local.class::isInstance)) {

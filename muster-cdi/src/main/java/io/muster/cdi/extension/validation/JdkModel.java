@@ -16,8 +16,8 @@ import java.util.stream.BaseStream;
 
 /**
  * The effect of calls whose code the data-flow analysis does not read. It knows which JDK methods change an object, and
- * which return a view, an element or a copy of a container. Any other JDK method returns a new object that depends on all
- * its arguments. A library method returns a new object that depends only on its receiver.
+ * which return a view, an element or a copy of a container. Any other JDK method returns a new object that depends on
+ * all its arguments. A library method returns a new object that depends only on its receiver.
  */
 final class JdkModel {
     private static final List<Class<?>> CONTAINERS = List.of(
