@@ -67,13 +67,13 @@ final class FlowBeans {
         }
     }
 
-    sealed interface Id permits FixedId, RandomId {
+    sealed interface OrderId permits FixedId, RandomId {
         String text();
     }
 
-    record FixedId(String text) implements Id {}
+    record FixedId(String text) implements OrderId {}
 
-    record RandomId() implements Id {
+    record RandomId() implements OrderId {
         @Override
         public String text() {
             return Ids.next();

@@ -4,9 +4,9 @@ import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.FlowBeans.Account;
-import io.muster.cdi.extension.FlowBeans.Id;
 import io.muster.cdi.extension.FlowBeans.Ids;
 import io.muster.cdi.extension.FlowBeans.Order;
+import io.muster.cdi.extension.FlowBeans.OrderId;
 import io.muster.cdi.extension.FlowBeans.Shop;
 import io.muster.cdi.extension.FlowBeans.Status;
 import io.muster.cdi.extension.FlowBeans.Timed;
@@ -113,7 +113,7 @@ final class NondeterministicBeans {
         }
 
         @Write
-        public void sealedVariant(Id id) {
+        public void sealedVariant(OrderId id) {
             names.add(id.text());
         }
 
