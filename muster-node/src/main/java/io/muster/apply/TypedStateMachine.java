@@ -268,6 +268,6 @@ public final class TypedStateMachine implements CommandHandler {
 
     @Override
     public long comparedDigest() {
-        return Fingerprint.then(machine.digest(), state.digest());
+        return machine.digest() + state.digest();
     }
 }

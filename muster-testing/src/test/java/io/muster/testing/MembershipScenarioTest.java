@@ -67,7 +67,7 @@ class MembershipScenarioTest {
         cluster.run(5_000);
         String reason = cluster.otherThan(lost)
                 .call(running -> String.valueOf(running.status("default").reason()));
-        assertTrue(String.valueOf(reason).endsWith("of those before it with 1 of 2 voters, 2 are needed"), reason);
+        assertTrue(String.valueOf(reason).endsWith("of the previous voters with 1 of 2 voters, 2 are needed"), reason);
     }
 
     /** Seed 35200 of members that are replaced: a removal nobody had waited for undid what had just been confirmed. */

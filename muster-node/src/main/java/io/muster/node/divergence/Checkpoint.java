@@ -33,4 +33,9 @@ record Checkpoint(
     Checkpoint withTrail(Payload hashes) {
         return new Checkpoint(index, from, results, state, hashes);
     }
+
+    /** Whether the state machine has no digest at all. */
+    boolean lacksDigest() {
+        return state != null && state == 0;
+    }
 }

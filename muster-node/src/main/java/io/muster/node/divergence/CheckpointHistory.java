@@ -21,6 +21,10 @@ final class CheckpointHistory {
     /** Digests may take one part in this many of an applier's time. */
     private static final int COST_RATIO = 50;
 
+    /** A digest that takes longer stalls calls noticeably, so it runs much more rarely and not between writes. */
+    private static final long EXPENSIVE_NANOS = 100_000_000L;
+
+    private static final int EXPENSIVE_RATIO = 600;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -36,6 +40,7 @@ final class CheckpointHistory {
     private long lastCost;
     private long cost;
     private int sharers = 1;
+    private boolean suspicious;
 
     CheckpointHistory(DivergenceContext context, ComparedState state) {
         this.context = context;
@@ -50,9 +55,15 @@ final class CheckpointHistory {
         second = logMillis / 1_000;
     }
 
-    /** Sets how many groups share the applier's time for digests. */
-    void sharedBy(int groups) {
+    /**
+     * Sets how often digests are taken.
+     *
+     * @param groups how many groups share the applier's time
+     * @param differs whether a difference is known, which justifies expensive digests
+     */
+    void pace(int groups, boolean differs) {
         sharers = groups;
+        suspicious = differs;
     }
 
     /**
@@ -70,7 +81,8 @@ final class CheckpointHistory {
         }
         int level = Long.SIZE - Long.numberOfLeadingZeros(pauseNanos() / SECOND_NANOS);
         // A replay passes through log time much faster than the clock.
-        boolean digest = second >> level != before >> level && context.now() - digestedAt >= pauseNanos() / 2;
+        boolean digest =
+                !isSparing() && second >> level != before >> level && context.now() - digestedAt >= pauseNanos() / 2;
         Own own = compared ? take(digest) : null;
         trail = new ResultTrail(state.lastIndex());
         return own;
@@ -102,7 +114,11 @@ final class CheckpointHistory {
     }
 
     private long pauseNanos() {
-        return cost * COST_RATIO * sharers;
+        return cost * (isSparing() ? EXPENSIVE_RATIO : COST_RATIO) * sharers;
+    }
+
+    private boolean isSparing() {
+        return cost > EXPENSIVE_NANOS && !suspicious;
     }
 
     private Own take(boolean digest) {
@@ -130,8 +146,9 @@ final class CheckpointHistory {
         } finally {
             digestedAt = context.now();
             // One slow run may be due to class loading or a pause of the process.
-            cost = Math.min(lastCost, digestedAt - began);
-            lastCost = digestedAt - began;
+            long took = digestedAt - began;
+            cost = took > SECOND_NANOS ? took : Math.min(lastCost, took);
+            lastCost = took;
         }
     }
 }

@@ -49,6 +49,7 @@ public final class DivergenceDetector {
     private long lastTicked;
     private long differsAt;
     private long term;
+    private long logMillis;
     private volatile @Nullable String difference;
     private volatile boolean quarantined;
 
@@ -74,6 +75,7 @@ public final class DivergenceDetector {
     /** Records an entry right after it was applied. The hash is 0 unless the entry ran a command. */
     public void onApplied(Entry entry, long resultHash, String method, long logMillis) {
         term = entry.term();
+        this.logMillis = logMillis;
         if (repair != null) {
             repair.onApplied(entry);
         } else {
@@ -83,6 +85,7 @@ public final class DivergenceDetector {
 
     /** Starts over, because a snapshot has replaced the state. */
     public void onRestored(long logMillis) {
+        this.logMillis = logMillis;
         history.restart(logMillis);
         dissenters.clear();
         repair = null;
@@ -104,7 +107,7 @@ public final class DivergenceDetector {
         switch (PeerMessage.decode(payload)) {
             case PeerMessage.Report report -> onReport(peer, report);
             case PeerMessage.Ask ask -> {
-                if (running == null && members().member(peer) != null) {
+                if (running == null && ask.release() == release && members().member(peer) != null) {
                     donor.onAsk(peer, ask);
                 }
             }
@@ -125,10 +128,20 @@ public final class DivergenceDetector {
      * @param groups how many groups share this applier
      */
     public boolean tick(int groups) {
-        history.sharedBy(groups);
+        history.pace(groups, difference != null);
         donor.tick(context.now());
-        if (repair != null) {
-            return advance(repair);
+        StateRepair running = repair;
+        if (running != null) {
+            running.tick();
+            if (!running.hasFailed()) {
+                return advance(running);
+            }
+            LOG.log(
+                    Level.ERROR,
+                    () -> CODE + " group " + context.group() + " could not fetch the state of the majority and stays"
+                            + " unready; if this repeats, restart this node with an empty data directory");
+            repair = null;
+            history.restart(logMillis);
         }
         if (lastTicked == state.lastIndex() && hasPeers()) {
             publish(history.takeIdle());
@@ -212,6 +225,7 @@ public final class DivergenceDetector {
         if (!differing.isEmpty()) {
             onDifference(own, differing);
         } else if (dissenters.isEmpty()) {
+            quarantined = false;
             difference = null;
         }
     }
@@ -262,8 +276,9 @@ public final class DivergenceDetector {
         if (one.resultsDiffer(other) || one.stateDiffers(other)) {
             return false;
         }
-        return (mine.resultsDiffer(one) && one.from() == other.from())
-                || (mine.stateDiffers(one) && one.stateAgrees(other));
+        // A different result from an equal state leaves nothing to repair. Results decide only without a digest.
+        boolean byResults = mine.lacksDigest() && mine.resultsDiffer(one) && one.from() == other.from();
+        return byResults || (mine.stateDiffers(one) && one.stateAgrees(other));
     }
 
     private void report(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {

@@ -20,7 +20,7 @@ public sealed interface PeerMessage {
     record Report(long release, Checkpoint checkpoint) implements PeerMessage {}
 
     /** Asks for a chunk of the receiver's state as of the given index or later. Offset 0 starts a transfer. */
-    record Ask(long transfer, long least, int offset) implements PeerMessage {}
+    record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
 
     /** A chunk of the state at an index. */
     record Chunk(long transfer, long index, int total, int offset, Payload bytes) implements PeerMessage {}
@@ -44,7 +44,7 @@ public sealed interface PeerMessage {
                 out.binary(trail == null ? new byte[0] : trail.toArray());
             }
             case Ask ask -> {
-                write(out, 2, ask.transfer, ask.least, ask.offset);
+                write(out, 2, ask.release, ask.transfer, ask.least, ask.offset);
                 out.binary(new byte[0]);
             }
             case Chunk chunk -> {
@@ -70,7 +70,7 @@ public sealed interface PeerMessage {
             in.array();
             return switch (in.integer(0, Integer.MAX_VALUE)) {
                 case 1 -> new Report(in.integer(), checkpoint(in));
-                case 2 -> new Ask(in.integer(), in.integer(), size(in));
+                case 2 -> new Ask(in.integer(), in.integer(), in.integer(), size(in));
                 case 3 -> new Chunk(in.integer(), in.integer(), size(in), size(in), Payload.wrap(in.binary()));
                 default -> null;
             };

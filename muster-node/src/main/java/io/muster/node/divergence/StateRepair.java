@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * that state's index, it installs the state and applies the later entries again. Its applied index never moves back.
  */
 final class StateRepair {
+    private static final int ATTEMPTS_MAX = 6;
     private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long PATIENCE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
@@ -27,6 +28,7 @@ final class StateRepair {
     private long retainedBytes;
     private long patience = PATIENCE_NANOS / 2;
     private int attempts;
+    private boolean oversized;
     private long transfer;
     private long least;
     private long askedAt;
@@ -58,7 +60,7 @@ final class StateRepair {
 
     private void ask(int offset) {
         askedAt = context.now();
-        context.send(donor(), new PeerMessage.Ask(transfer, least, offset));
+        context.send(donor(), new PeerMessage.Ask(state.handler().release(), transfer, least, offset));
     }
 
     void onApplied(Entry entry) {
@@ -73,7 +75,8 @@ final class StateRepair {
         if (from != donor() || chunk.transfer() != transfer || chunk.index() < least) {
             return;
         }
-        if (received == null && chunk.total() <= DivergenceContext.transferBytesMax()) {
+        oversized = chunk.total() > DivergenceContext.transferBytesMax();
+        if (received == null && !oversized) {
             received = ByteBuffer.allocate(chunk.total());
             index = chunk.index();
         }
@@ -86,16 +89,29 @@ final class StateRepair {
         }
     }
 
-    /** Installs the state if all of it is here, or retries a stalled transfer. Returns whether the repair is done. */
+    /** Whether the transfer has failed so often that the replicas must be compared again. */
+    boolean hasFailed() {
+        return attempts > ATTEMPTS_MAX;
+    }
+
+    /** Retries a stalled transfer. */
+    void tick() {
+        ByteBuffer bytes = received;
+        if (bytes != null && !bytes.hasRemaining()) {
+            return;
+        }
+        if (context.now() - askedAt > patience) {
+            start();
+        } else if (bytes == null && !oversized) {
+            // The donor may not have reached the index when it was asked first.
+            context.send(donor(), new PeerMessage.Ask(state.handler().release(), transfer, least, 0));
+        }
+    }
+
+    /** Installs the state if all of it is here. Returns whether the repair is done. */
     boolean advance() {
         ByteBuffer bytes = received;
         if (bytes == null || bytes.hasRemaining()) {
-            if (context.now() - askedAt > patience) {
-                start();
-            } else if (bytes == null) {
-                // The donor may not have reached the index when it was asked first.
-                context.send(donor(), new PeerMessage.Ask(transfer, least, 0));
-            }
             return false;
         }
         if (state.lastIndex() < index) {

@@ -323,9 +323,9 @@ public final class GroupDriver {
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
             case Call.SnapshotAsk ask -> {
                 // a leader has other things to do, and is asked by name if nobody else has one
-                if (groupContext.state().none()
-                        || groupContext.state().isDiverged()
-                        || (ask.seeks() && leadership.leads())) {
+                // Where replicas differ, only the leader's state may spread.
+                boolean declines = leadership.leads() || groupContext.state().divergence() != null;
+                if (groupContext.state().none() || groupContext.state().isDiverged() || (ask.seeks() && declines)) {
                     groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
                 } else {
                     outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));

@@ -222,7 +222,7 @@ public final class SnapshotScheduler {
     private void take(int group, Due due, long now) {
         due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
         due.begin(now, logged.getAsLong());
-        if (due.state.unsavable() != null || due.state.isDiverged()) {
+        if (due.state.unsavable() != null) {
             return;
         }
         SnapshotMark mark = due.state.mark();

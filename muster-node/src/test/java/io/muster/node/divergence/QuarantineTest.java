@@ -66,4 +66,15 @@ class QuarantineTest {
         detector.onMessage(N3, Payload.wrap(new byte[] {(byte) 0x93, 1}));
         assertNull(state.divergence());
     }
+
+    @Test
+    void aDifferentResultFromAnEqualStateIsOnlyReported() {
+        DivergenceDetector detector = detectorAtTheFirstCheckpoint();
+        Payload report =
+                new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY)).encode();
+        detector.onMessage(N2, report);
+        detector.onMessage(N3, report);
+        assertTrue(state.divergence().startsWith("MUSTER-0608"));
+        assertEquals("served", state.read(() -> "served", 0));
+    }
 }
