@@ -47,6 +47,7 @@ class MusterExceptionTest {
                 new ReadTimeoutException("LINEARIZABLE within 3 s, waited for a round"),
                 new StaleReadException("SESSION within 3 s, this node is at 5 of 9", Duration.ofSeconds(4), 9),
                 new SessionTokenException("'x' is no session"),
+                new ReentrantCallException("a write"),
                 new IdempotencyConflictException("pay-9", ID),
                 new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, "9 MiB, at most 8", ID),
                 new ApplicationFailedException("shop.OutOfStock", "A1"),
@@ -115,6 +116,7 @@ class MusterExceptionTest {
             }
         }
         String reader = Files.readString(Path.of("src/main/java/io/muster/ConfigReader.java"))
+                + Files.readString(Path.of("src/main/java/io/muster/ConfigRules.java"))
                 + Files.readString(Path.of("src/main/java/io/muster/ConfigNames.java"))
                 + Files.readString(Path.of("src/main/java/io/muster/ConfigValues.java"));
         Matcher numbers = Pattern.compile("(?:error|warning)\\(\\s*(15\\d\\d),").matcher(reader);

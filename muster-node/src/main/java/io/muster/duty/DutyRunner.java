@@ -65,6 +65,8 @@ public final class DutyRunner implements Worker {
             long now = System.nanoTime();
             turnSince = now;
             int work = duty.doWork(now);
+            // User code may have set the interrupt flag, with which the thread could never park again.
+            Thread.interrupted();
             lastTurn = now;
             // a lock inside the turn may have used up the wake-up that came with the stop
             if (work == 0 && !stopping) {

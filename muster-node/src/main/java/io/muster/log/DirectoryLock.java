@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * closed.
  */
 public final class DirectoryLock implements AutoCloseable {
-    private static final String NAME = "node.lock";
+    static final String NAME = "node.lock";
     /** Directories that this process has locked. Shared by all nodes in it, as the locks of the system are. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
     /** Descriptors whose closing would free the lock of somebody else in this process. */

@@ -18,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -37,9 +38,15 @@ public final class FileDevice implements LogDevice {
     private static final Pattern FULL = Pattern.compile(
             "No space left on device|disk quota exceeded|not enough space on the disk", Pattern.CASE_INSENSITIVE);
     private static final int FILL = 1 << 20;
+    /** Shared, so that creating a segment cannot run out of direct memory. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL).asReadOnlyBuffer();
+
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Set<OpenOption> access;
+    private final FileWatch watch = new FileWatch();
+    private volatile Duration patience = Duration.ZERO;
 
     /**
      * Creates a device for a directory, creating the directory if it is missing.
@@ -59,6 +66,37 @@ public final class FileDevice implements LogDevice {
     /** The files of a directory that exists, each of which is opened for reading only. */
     static FileDevice reading(Path directory) {
         return new FileDevice(directory, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+    }
+
+    /**
+     * Switches this device to serving a running node. From now on it waits for a file descriptor where a start fails.
+     *
+     * @return a check, to be run periodically by one thread. It throws {@link LogFailedException} if another program
+     *     has deleted, moved or replaced a file in use; the device then rejects all access by name.
+     */
+    public Runnable supervise() {
+        patience = PATIENCE;
+        if (exists(DirectoryLock.NAME)) {
+            watch.opened(this, path(DirectoryLock.NAME));
+        }
+        return () -> {
+            String loss = watch.check();
+            if (loss != null) {
+                throw new LogFailedException(
+                        directory.toString(),
+                        0,
+                        loss + " while the node was running, so its writes would not survive a restart. Stop the node,"
+                                + " then move the directory back or start with an empty one",
+                        null);
+            }
+        };
+    }
+
+    /** An interrupt closes a file channel, so each operation clears the caller's flag first and sets it again here. */
+    static void restoreInterrupt(boolean interrupted) {
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     static void makeDirectory(Path path) {
@@ -84,7 +122,7 @@ public final class FileDevice implements LogDevice {
         if (parent != null && !Files.isDirectory(path)) {
             make(parent, mode);
             Files.createDirectories(path, mode);
-            forcePath(parent);
+            forcePath(parent, Duration.ZERO);
         }
     }
 
@@ -92,7 +130,7 @@ public final class FileDevice implements LogDevice {
     static void forceWayTo(Path path) {
         for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
             try {
-                forcePath(above);
+                forcePath(above, Duration.ZERO);
             } catch (IOException e) {
                 return; // not ours to read, or the image of a container: no reason not to start
             }
@@ -141,6 +179,11 @@ public final class FileDevice implements LogDevice {
 
     /** The path of a directory, "" for the root, checked to be none that a link leads to. */
     private Path realDirectory(String name) throws IOException {
+        String loss = watch.loss();
+        if (loss != null) {
+            // What is at this path now may be a backup, which must stay as it is.
+            throw new IOException(loss);
+        }
         Path path = name.isEmpty() ? directory : path(name);
         if (!name.isEmpty() && Files.isSymbolicLink(path)) {
             throw new NotDirectoryException(path + " is a symbolic link: a data directory must not contain any");
@@ -185,7 +228,10 @@ public final class FileDevice implements LogDevice {
                 makeDirectory(parent);
                 demandRoom(path, parent, size);
             }
-            OpenFile file = new OpenFile(path, FileChannel.open(path, createOptions(), fileMode(path)));
+            OpenFile file = new OpenFile(
+                    path,
+                    FileOpener.open(patience, () -> FileChannel.open(path, createOptions(), fileMode(path))),
+                    watch);
             try {
                 file.fill(size);
             } catch (RuntimeException e) {
@@ -208,7 +254,15 @@ public final class FileDevice implements LogDevice {
     }
 
     private static long room(Path existing) throws IOException {
-        return known(Files.getFileStore(existing).getUsableSpace());
+        try {
+            return known(Files.getFileStore(existing).getUsableSpace());
+        } catch (IOException e) {
+            // Finding the file store needs a descriptor, and there may be none at the moment.
+            if (Files.isDirectory(existing)) {
+                return Long.MAX_VALUE;
+            }
+            throw e;
+        }
     }
 
     private static long known(long bytes) {
@@ -260,7 +314,7 @@ public final class FileDevice implements LogDevice {
     public File open(String name) {
         try {
             Path path = checked(name);
-            return new OpenFile(path, FileChannel.open(path, access));
+            return new OpenFile(path, FileOpener.open(patience, () -> FileChannel.open(path, access)), watch);
         } catch (IOException e) {
             throw refused(path(name), e);
         }
@@ -269,7 +323,10 @@ public final class FileDevice implements LogDevice {
     @Override
     public void rename(String from, String to) {
         try {
+            watch.forget(path(from));
+            watch.forget(path(to));
             Files.move(checked(from), checked(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            watch.add(path(to));
         } catch (IOException e) {
             throw refused(path(to), e);
         }
@@ -278,6 +335,7 @@ public final class FileDevice implements LogDevice {
     @Override
     public void delete(String name) {
         try {
+            watch.forget(path(name));
             Files.delete(checked(name));
         } catch (IOException e) {
             throw refused(path(name), e);
@@ -287,18 +345,21 @@ public final class FileDevice implements LogDevice {
     @Override
     public void forceDirectory(String name) {
         try {
-            forcePath(realDirectory(name));
+            forcePath(realDirectory(name), patience);
         } catch (IOException e) {
             throw refused(directory.resolve(name), e);
         }
     }
 
-    private static void forcePath(Path path) throws IOException {
+    private static void forcePath(Path path, Duration patience) throws IOException {
         if (WINDOWS) {
             return; // directories cannot be opened there; its file systems log names themselves
         }
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        boolean interrupted = Thread.interrupted();
+        try (FileChannel channel = FileOpener.open(patience, () -> FileChannel.open(path, StandardOpenOption.READ))) {
             channel.force(true);
+        } finally {
+            restoreInterrupt(interrupted);
         }
     }
 
@@ -310,14 +371,17 @@ public final class FileDevice implements LogDevice {
     private static final class OpenFile implements File {
         private final Path path;
         private final FileChannel channel;
+        private final FileWatch watch;
 
-        OpenFile(Path path, FileChannel channel) {
+        OpenFile(Path path, FileChannel channel, FileWatch watch) {
+            this.watch = watch;
             this.path = path;
             this.channel = channel;
+            watch.opened(channel, path);
         }
 
         void fill(long size) {
-            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(size, FILL));
+            ByteBuffer zeros = ZEROS.duplicate();
             for (long at = 0; at < size; at += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
                 write(at, zeros);
@@ -326,6 +390,7 @@ public final class FileDevice implements LogDevice {
 
         @Override
         public void write(long position, ByteBuffer... buffers) {
+            boolean interrupted = Thread.interrupted();
             try {
                 long at = position;
                 for (ByteBuffer buffer : buffers) {
@@ -335,11 +400,14 @@ public final class FileDevice implements LogDevice {
                 }
             } catch (IOException e) {
                 throw refused(path, ", written at offset " + position, e);
+            } finally {
+                restoreInterrupt(interrupted);
             }
         }
 
         @Override
         public int read(long position, ByteBuffer target) {
+            boolean interrupted = Thread.interrupted();
             try {
                 int start = target.position();
                 while (target.hasRemaining()) {
@@ -350,29 +418,38 @@ public final class FileDevice implements LogDevice {
                 return target.position() - start;
             } catch (IOException e) {
                 throw refused(path, ", read at offset " + position, e);
+            } finally {
+                restoreInterrupt(interrupted);
             }
         }
 
         @Override
         public long size() {
+            boolean interrupted = Thread.interrupted();
             try {
                 return channel.size();
             } catch (IOException e) {
                 throw refused(path, e);
+            } finally {
+                restoreInterrupt(interrupted);
             }
         }
 
         @Override
         public void force() {
+            boolean interrupted = Thread.interrupted();
             try {
                 channel.force(false);
             } catch (IOException e) {
                 throw refused(path, e);
+            } finally {
+                restoreInterrupt(interrupted);
             }
         }
 
         @Override
         public void close() {
+            watch.closed(channel);
             try {
                 channel.close();
             } catch (IOException e) {

@@ -39,7 +39,6 @@ public final class IdentityFile {
     public static final String NAME = "node.id";
 
     private static final String NEW = "node.id.tmp";
-    private static final String LOG = "log";
     private static final int SLOT = 4096;
     private static final long MAGIC = 0x4D55535445524944L;
     private static final int CRC_FROM = 12;
@@ -80,7 +79,7 @@ public final class IdentityFile {
             if (found.isPresent()) {
                 found.get().demand(owner, blockBytes);
                 found.get().confirmSuccessor();
-                if (device.list(LOG).isEmpty()) {
+                if (!SegmentFiles.any(device)) {
                     // whoever made it may have failed to force its name, and a log must never be without it
                     device.forceDirectory("");
                 }
@@ -146,7 +145,7 @@ public final class IdentityFile {
     }
 
     private static void demandNoLog(LogDevice device) {
-        if (!device.list(LOG).isEmpty()) {
+        if (SegmentFiles.any(device)) {
             throw new LogFailedException(
                     NAME,
                     0,

@@ -19,6 +19,7 @@ final class SegmentFiles {
 
     private static final int FILL = 1 << 20;
     private static final Pattern SEGMENT = Pattern.compile(DIRECTORY + "/[0-9a-f]{16}\\.seg");
+    private static final Pattern TEMP = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16})?\\.tmp");
 
     private final LogDevice device;
     private final LogIdentity identity;
@@ -151,7 +152,7 @@ final class SegmentFiles {
     void deleteTemps() {
         boolean any = false;
         for (String name : device.list(DIRECTORY)) {
-            if (name.endsWith(".tmp")) {
+            if (TEMP.matcher(name).matches()) {
                 device.delete(DIRECTORY + "/" + name);
                 any = true;
             }
@@ -161,11 +162,18 @@ final class SegmentFiles {
         }
     }
 
-    /** Names of the files that are segments, or should be, in the order of their numbers. */
+    /** Returns whether the log has a segment, finished or not. */
+    static boolean any(LogDevice device) {
+        return device.list(DIRECTORY).stream()
+                .anyMatch(plain -> TEMP.matcher(plain).matches()
+                        || SEGMENT.matcher(DIRECTORY + "/" + plain).matches());
+    }
+
+    /** Returns the names of the segments in the order of their numbers. Other programs' files are ignored. */
     static List<String> names(LogDevice device) {
         return device.list(DIRECTORY).stream()
-                .filter(plain -> !plain.endsWith(".tmp"))
                 .map(plain -> DIRECTORY + "/" + plain)
+                .filter(name -> SEGMENT.matcher(name).matches())
                 .toList();
     }
 
@@ -187,12 +195,9 @@ final class SegmentFiles {
      * The header of a segment, whoever it belongs to.
      *
      * @throws LogDamagedException if it is damaged
-     * @throws LogFailedException if the file is no segment, or a newer version wrote it
+     * @throws LogFailedException if a newer version wrote it
      */
     static SegmentHeader header(LogDevice device, String name) {
-        if (!SEGMENT.matcher(name).matches()) {
-            throw new LogFailedException(name, 0, "this file is not a log segment: move it away", null);
-        }
         ByteBuffer page = ByteBuffer.allocate(SegmentHeader.BYTES);
         try (LogDevice.File file = device.open(name)) {
             file.read(0, page);

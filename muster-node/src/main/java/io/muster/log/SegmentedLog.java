@@ -107,6 +107,16 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
+    /**
+     * Returns whether a data directory holds files of this log.
+     *
+     * @param device the data directory
+     * @return false if it has none, or only files of other programs
+     */
+    public static boolean existsIn(LogDevice device) {
+        return SegmentFiles.any(device);
+    }
+
     private static void demandRoom(LogRecovery.Recovered recovered, LogOptions options) {
         int count = recovered.groups().count();
         if (count > options.groupsMax()) {

@@ -419,7 +419,7 @@ public final class NodeAssembly {
         LogStore log = storage.log();
         MusterConfig.Snapshots how = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
-        LogMaintenance keeper = new LogMaintenance(log, health, diskMonitor);
+        LogMaintenance keeper = new LogMaintenance(storage, health, diskMonitor);
         LogWriter writer = new LogWriter(log, loop.events(), keeper.bell()::wake, health::room);
         SnapshotEvents news = new SnapshotEvents(loop.events(), loop.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(

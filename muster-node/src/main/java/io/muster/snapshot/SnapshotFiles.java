@@ -36,6 +36,7 @@ final class SnapshotFiles implements SnapshotStore {
     private static final String BAD = ".bad";
     private static final Pattern SNAPSHOT =
             Pattern.compile("snap/([0-9a-f]{8})-([0-7][0-9a-f]{15})-([0-7][0-9a-f]{15})\\.snap");
+    private static final Pattern TEMP = Pattern.compile("snap/[0-9a-f]{8}-[0-9a-f]{16}-[0-9a-f]{16}\\.tmp");
     private static final Pattern PART =
             Pattern.compile("snap/([0-9a-f]{8})-[0-9a-f]{16}-[0-9a-f]{16}-([0-7][0-9a-f]{15})-([0-9a-f]{8})\\.part");
 
@@ -87,7 +88,7 @@ final class SnapshotFiles implements SnapshotStore {
             if (other != null) {
                 device.delete(other);
             }
-        } else if (name.endsWith(".tmp")) {
+        } else if (TEMP.matcher(name).matches()) {
             device.delete(name);
         }
     }
@@ -107,8 +108,8 @@ final class SnapshotFiles implements SnapshotStore {
         String name = marker.substring(0, marker.length() - BAD.length());
         Matcher snapshot = SNAPSHOT.matcher(name);
         try {
-            if (!snapshot.matches()
-                    || check(Integer.parseUnsignedInt(snapshot.group(1), 16)).isEmpty()) {
+            if (snapshot.matches()
+                    && check(Integer.parseUnsignedInt(snapshot.group(1), 16)).isEmpty()) {
                 device.delete(marker);
             }
         } catch (UncheckedIOException e) {

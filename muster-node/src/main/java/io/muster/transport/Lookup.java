@@ -2,6 +2,7 @@ package io.muster.transport;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +46,16 @@ public final class Lookup<T> {
      * @return the look-up, running
      */
     public static <T> Lookup<T> start(String name, Question<T> question, Runnable whenDone) {
+        return start(
+                name,
+                question,
+                whenDone,
+                Thread.ofPlatform().daemon().name("muster-lookup-" + name).factory());
+    }
+
+    static <T> Lookup<T> start(String name, Question<T> question, Runnable whenDone, ThreadFactory threads) {
         Lookup<T> lookup = new Lookup<>(name);
-        Thread.ofPlatform().daemon().name("muster-lookup-" + name).start(() -> {
+        Thread thread = threads.newThread(() -> {
             try {
                 lookup.found = List.copyOf(question.ask());
             } catch (IOException | RuntimeException e) {
@@ -56,6 +65,14 @@ public final class Lookup<T> {
                 whenDone.run();
             }
         });
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) {
+            // The caller keeps its last addresses and asks again, as after any failed lookup.
+            lookup.failure = "no thread for the lookup: " + e.getMessage();
+            lookup.finish();
+            whenDone.run();
+        }
         return lookup;
     }
 

@@ -158,11 +158,11 @@ final class RecoveryTest {
     }
 
     @Test
-    void aStrangeFileInTheLogIsNamed() {
+    void aForeignFileInTheLogIsIgnored() {
         Logs.open(device).close();
         device.create("log/notes.txt", 10).close();
-        LogFailedException failure = assertThrows(LogFailedException.class, () -> Logs.open(device));
-        assertEquals("log/notes.txt", failure.file());
+        Logs.open(device).close();
+        assertTrue(device.exists("log/notes.txt"));
     }
 
     @Test

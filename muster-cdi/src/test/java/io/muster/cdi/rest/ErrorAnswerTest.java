@@ -22,6 +22,7 @@ import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
+import io.muster.ReentrantCallException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.read.SessionTokenException;
@@ -57,6 +58,7 @@ class ErrorAnswerTest {
                 new Case(413, new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, "9 MiB", ID)),
                 new Case(400, new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, "x", ID)),
                 new Case(500, new ApplicationFailedException("a.B", "no")),
+                new Case(500, new ReentrantCallException("a write")),
                 new Case(503, new StorageException(StorageException.Reason.DISK_FULL, Outcome.DEFINITE, "/d", ID)),
                 new Case(503, new StorageException(StorageException.Reason.FAILED, Outcome.DEFINITE, "/d", ID)),
                 new Case(504, new StorageException(StorageException.Reason.FAILED, Outcome.UNKNOWN, "/d", ID)),

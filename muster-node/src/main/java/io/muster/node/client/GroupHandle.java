@@ -17,6 +17,7 @@ import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.LockedSection;
 import io.muster.node.call.NodeSession;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.RefusalMapper;
@@ -110,11 +111,14 @@ public final class GroupHandle implements Group, AsyncReads {
 
     @Override
     public CompletableFuture<CommandResult> submit(byte[] command, WriteOptions options) {
-        return write(command, options, Entry.FOREIGN).future;
+        // The caller may reuse its array before a deferred call is sent.
+        byte[] bytes = LockedSection.active() ? command.clone() : command;
+        return LockedSection.start(environment, () -> write(bytes, options, Entry.FOREIGN).future);
     }
 
     @Override
     public CommandResult call(byte[] command, WriteOptions options) {
+        LockedSection.forbid("a write");
         return await(write(command, options, Entry.FOREIGN_WAITING), options.timeout());
     }
 
@@ -234,6 +238,7 @@ public final class GroupHandle implements Group, AsyncReads {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
     public <R extends @Nullable Object> R write(Object command, Duration timeout) {
+        LockedSection.forbid("a write");
         TypedStateMachine typed = typed();
         return typed.result(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
     }
@@ -263,8 +268,9 @@ public final class GroupHandle implements Group, AsyncReads {
     @SuppressWarnings("TypeParameterUnusedInFormals")
     public <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout) {
         TypedStateMachine typed = typed();
-        return write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN)
-                .future
+        byte[] bytes = typed.encode(command);
+        WriteOptions options = WriteOptions.of(timeout);
+        return LockedSection.start(environment, () -> write(bytes, options, Entry.OWN).future)
                 .thenApply(typed::result);
     }
 
@@ -308,7 +314,7 @@ public final class GroupHandle implements Group, AsyncReads {
 
     @Override
     public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
-        return reads.whenApplied(index, timeout);
+        return LockedSection.start(environment, () -> reads.whenApplied(index, timeout));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.LockedSection;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.Request;
 import io.muster.node.env.NodeEnvironment;
@@ -233,6 +234,10 @@ public final class GroupReads {
      * @param seen index that the session has seen, or {@link #NO_SESSION}
      */
     <T extends @Nullable Object> T read(ReadOptions options, long seen, Supplier<T> query) {
+        // Also where this read would not wait now: a command must fail alike on every replica.
+        if (options.level() != Consistency.LOCAL) {
+            LockedSection.forbid("a read above LOCAL");
+        }
         Reading<T> reading = new Reading<>(options, seen, query);
         while (true) {
             try {
@@ -251,6 +256,7 @@ public final class GroupReads {
 
     /** Waits until all is applied here that is committed now; also where there is no state to read. */
     void catchUp(Duration timeout) {
+        LockedSection.forbid("an administration call");
         long deadline = environment.nanoTime() + timeout.toNanos();
         await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, true), deadline);
     }
@@ -296,7 +302,8 @@ public final class GroupReads {
 
     /** Reads without waiting on this thread; the query runs apart from it. */
     <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, long seen, Supplier<T> query) {
-        return later(new Reading<>(options, seen, query));
+        Reading<T> reading = new Reading<>(options, seen, query);
+        return LockedSection.start(environment, () -> later(reading));
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> later(Reading<T> reading) {

@@ -8,6 +8,7 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.OverloadedException;
 import io.muster.node.call.CallFuture;
+import io.muster.node.call.LockedSection;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.wire.NodeKey;
 import java.time.Duration;
@@ -135,6 +136,7 @@ public final class Watches implements Conditions {
      * @throws NoQuorumException if there is none at the deadline, with the reason
      */
     public String awaitLeader(Duration timeout) {
+        LockedSection.forbid("a leader");
         CompletableFuture<String> elected = leaderElected();
         try {
             return elected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

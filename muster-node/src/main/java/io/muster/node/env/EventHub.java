@@ -117,6 +117,8 @@ public final class EventHub {
             }
             for (Consumer<ClusterEvent> listener : listeners) {
                 deliver(listener, next);
+                // The next listener must not inherit an interrupt.
+                Thread.interrupted();
             }
         }
     }

@@ -117,7 +117,7 @@ public interface NodeEnvironment {
      * @param task what to run
      */
     default void run(String name, Runnable task) {
-        Thread.ofVirtual().name(name).start(task);
+        ShortTasks.PROCESS.run(name, task);
     }
 
     /**

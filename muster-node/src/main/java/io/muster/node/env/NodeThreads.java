@@ -1,7 +1,10 @@
 package io.muster.node.env;
 
+import io.muster.ClusterStatus.Phase;
+import io.muster.NotReadyException;
 import io.muster.duty.Worker;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The threads of a node, started and stopped in the order of their dependencies.
@@ -13,12 +16,32 @@ import java.util.List;
  * @param snapshotWorker writes, sends and fetches snapshots
  */
 public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker maintenance, Worker snapshotWorker) {
+    private static final long JOIN_NANOS = 10_000_000_000L;
+
+    /**
+     * Starts all threads, or none.
+     *
+     * @throws NotReadyException if the process cannot start that many threads
+     */
     public void start() {
-        maintenance.start();
-        snapshotWorker.start();
-        log.start();
-        appliers.forEach(Worker::start);
-        loop.start();
+        try {
+            maintenance.start();
+            snapshotWorker.start();
+            log.start();
+            appliers.forEach(Worker::start);
+            loop.start();
+        } catch (OutOfMemoryError e) {
+            stop();
+            // The caller releases the files next, which these threads use.
+            Stream.concat(Stream.of(maintenance, snapshotWorker, log), appliers.stream())
+                    .forEach(worker -> worker.join(JOIN_NANOS));
+            NotReadyException refused = new NotReadyException(
+                    Phase.STARTING,
+                    "cannot start the node's threads (" + e.getMessage() + "): raise the thread limit, or try again",
+                    null);
+            refused.initCause(e);
+            throw refused;
+        }
     }
 
     /** Asks all to end, without waiting. */

@@ -9,6 +9,7 @@ import io.muster.apply.Applied;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.divergence.DivergenceDetector;
@@ -105,6 +106,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     public Applied[] apply(List<Entry> entries, Runnable beat) {
         Applied[] results = new Applied[entries.size()];
         for (int from = 0; from < results.length; from += TURN_ENTRIES) {
+            LockedSection section = LockedSection.enter();
             lock.writeLock().lock();
             try {
                 int to = Math.min(results.length, from + TURN_ENTRIES);
@@ -112,6 +114,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     beat.run();
                     Entry entry = entries.get(i);
                     results[i] = state.apply(entry);
+                    // Batches differ between replicas, so no command may see an interrupt left by another.
+                    Thread.interrupted();
                     last = entry.id();
                     members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
                     if (detector != null) {
@@ -124,6 +128,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 throw e;
             } finally {
                 lock.writeLock().unlock();
+                section.leave();
             }
         }
         return results;
@@ -162,7 +167,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     /** Writes the state. Applier only: nothing is applied meanwhile, and readers go on. */
     @Override
     public void save(OutputStream out) throws IOException {
-        state.save(out);
+        LockedSection section = LockedSection.enter();
+        try {
+            state.save(out);
+        } finally {
+            Thread.interrupted();
+            section.leave();
+        }
     }
 
     /**
@@ -173,6 +184,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * @throws IllegalStateException if the snapshot holds the state after another entry
      */
     void restore(SnapshotMark mark, InputStream in) throws IOException {
+        LockedSection section = LockedSection.enter();
         lock.writeLock().lock();
         try {
             ReplicatedState restored = load(mark, in);
@@ -180,6 +192,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 throw new IllegalStateException("the snapshot of " + mark.last() + " of group " + group
                         + " holds the state after entry " + restored.applied());
             }
+            Thread.interrupted();
             state = restored;
             last = mark.last();
             members = mark.members();
@@ -192,6 +205,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             throw e;
         } finally {
             lock.writeLock().unlock();
+            section.leave();
         }
     }
 
@@ -229,6 +243,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             Thread.currentThread().interrupt();
             throw new CallInterruptedException("a read", null);
         }
+        LockedSection section = LockedSection.enter();
         try {
             if (spoilt != null) {
                 throw new ApplyHaltedException(applied + 1, spoilt, null);
@@ -239,6 +254,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             return query.get();
         } finally {
             lock.readLock().unlock();
+            section.leave();
         }
     }
 
@@ -321,6 +337,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     @Override
     public void reinstall(InputStream snapshot, List<Entry> later) throws IOException {
+        LockedSection section = LockedSection.enter();
         lock.writeLock().lock();
         try {
             ReplicatedState repaired = load(mark(), snapshot);
@@ -338,6 +355,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             throw e;
         } finally {
             lock.writeLock().unlock();
+            section.leave();
         }
     }
 }

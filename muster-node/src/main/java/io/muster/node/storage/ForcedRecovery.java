@@ -122,7 +122,7 @@ public final class ForcedRecovery {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' is a witness and holds no state: take the data of another node");
             }
-            NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null);
+            NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null, () -> {});
             SortedSet<Integer> groups = log.groups();
             groups.addAll(snapshots.groups());
             List<Write> unit = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.muster.log.LogStore;
 import io.muster.log.NoSpaceException;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.ShortTasks;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,19 +16,22 @@ import java.lang.System.Logger.Level;
 /**
  * Does the slow background work of the log.
  *
- * <p>It prepares the next segment, verifies the segments that the start skipped, and checks the free space.
+ * <p>It prepares the next segment, verifies the segments that the start skipped, and checks the free space and
+ * the presence of the files. It also retries the tasks that got no thread.
  */
 public final class LogMaintenance implements Duty {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final LogStore log;
+    private final Runnable checkFiles;
     private final WakeSignal bell = new WakeSignal();
     private final NodeHealth health;
     private final DiskSpaceMonitor diskMonitor;
 
-    public LogMaintenance(LogStore log, NodeHealth health, DiskSpaceMonitor diskMonitor) {
-        this.log = log;
+    public LogMaintenance(NodeStorage storage, NodeHealth health, DiskSpaceMonitor diskMonitor) {
+        this.log = storage.log();
+        this.checkFiles = storage.checkFiles();
         this.health = health;
         this.diskMonitor = diskMonitor;
     }
@@ -43,6 +47,8 @@ public final class LogMaintenance implements Duty {
 
     @Override
     public int doWork(long nowNanos) {
+        ShortTasks.PROCESS.retry();
+        checkFiles.run();
         diskMonitor.look();
         try {
             log.prepare();

@@ -83,10 +83,7 @@ record LogOpener(
     /** A node that has run has written something, and if that is not here, an application has brought its log. */
     static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata metadata) {
         boolean wrote = !identity.cleanStop() || identity.cleanBatchSeq() > 0;
-        return metadata.starts() > 0
-                && !metadata.quarantined()
-                && !wrote
-                && device.list("log").isEmpty();
+        return metadata.starts() > 0 && !metadata.quarantined() && !wrote && !SegmentedLog.existsIn(device);
     }
 
     private void demandSegments(LogIdentity identity, NodeMetadata metadata) {
@@ -112,7 +109,7 @@ record LogOpener(
                     + " Restore the directory, or remove the node from the cluster and add it again with an empty"
                     + " directory and an empty log");
         }
-        if (empty && !device.list("log").isEmpty()) {
+        if (empty && SegmentedLog.existsIn(device)) {
             throw NodeStorage.rejected(where + " holds the segments of a log, and " + who
                     + " provides another one that is empty. Start without it, or with an empty directory: then the node"
                     + " gets its state from the others");

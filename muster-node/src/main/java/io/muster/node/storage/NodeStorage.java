@@ -7,6 +7,7 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.Preset;
 import io.muster.StorageException;
+import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDamagedException;
 import io.muster.log.LogDevice;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata what the node remembers of itself and of others
  * @param snapshots what covers the beginning of the log
  * @param identity whose data these are, null if nothing is kept
+ * @param checkFiles throws if another program has removed or replaced files of the node
  */
 public record NodeStorage(
         Runnable release,
@@ -63,7 +65,8 @@ public record NodeStorage(
         ClusterId cluster,
         NodeMetadataFile metadata,
         SnapshotStore snapshots,
-        @Nullable LogIdentity identity) {
+        @Nullable LogIdentity identity,
+        Runnable checkFiles) {
     private static final String SNAPSHOTS = "snap";
     /** Says that the snapshots are not here. */
     private static final String ELSEWHERE = SNAPSHOTS + "/elsewhere";
@@ -129,9 +132,16 @@ public record NodeStorage(
             LogDevice files = new MemoryDevice();
             SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
             new InitialEntries(log, snapshots, groups).write(origin.initialVoters(), false);
-            warnIfAlone(config, origin);
+            warnIfAlone(config, origin.initialVoters());
             return new NodeStorage(
-                    () -> {}, files, log, origin.cluster(), NodeMetadataFile.inMemory(fresh), snapshots, null);
+                    () -> {},
+                    files,
+                    log,
+                    origin.cluster(),
+                    NodeMetadataFile.inMemory(fresh),
+                    snapshots,
+                    null,
+                    () -> {});
         }
         Runnable release;
         try {
@@ -140,11 +150,12 @@ public record NodeStorage(
             throw foreign(e);
         }
         try {
-            LogDevice device = storage.files(environment.device(directory));
+            LogDevice disk = environment.device(directory);
+            LogDevice device = storage.files(disk);
             NodeMetadataFile metadata = NodeMetadataFile.open(device, fresh);
             RandomGenerator random = environment.random();
             LogOpener choice = new LogOpener(config, storage, directory, device, random, environment.clock());
-            return open(origin, groups, new Opened(release, metadata, choice), environment);
+            return open(origin, groups, new Opened(release, disk, metadata, choice), environment);
         } catch (RuntimeException e) {
             release.run();
             throw translated(e);
@@ -167,8 +178,7 @@ public record NodeStorage(
         }
     }
 
-    private static void warnIfAlone(MusterConfig config, Origin origin) {
-        InitialVoters voters = origin.initialVoters();
+    private static void warnIfAlone(MusterConfig config, @Nullable InitialVoters voters) {
         if (config.preset() == Preset.PRODUCTION
                 && voters != null
                 && voters.ids().size() == 1) {
@@ -198,7 +208,21 @@ public record NodeStorage(
         all.forEach(this::restored);
     }
 
-    private record Opened(Runnable release, NodeMetadataFile metadata, LogOpener choice) {}
+    private record Opened(Runnable release, LogDevice disk, NodeMetadataFile metadata, LogOpener choice) {
+        Runnable supervise() {
+            return disk instanceof FileDevice real ? real.supervise() : () -> {};
+        }
+    }
+
+    private static void requireRole(NodeMetadata metadata, boolean witness) {
+        if (metadata.witness() != witness) {
+            throw rejected("muster.role: "
+                    + (witness
+                            ? "a witness would throw away the state that this directory holds"
+                            : "this directory was kept by a witness, which has no state")
+                    + ". Start with an empty one, and the leader readmits this node");
+        }
+    }
 
     private static NodeStorage open(
             Origin origin, Collection<Integer> groups, Opened directory, NodeEnvironment environment) {
@@ -232,23 +256,24 @@ public record NodeStorage(
             }
             boolean witness = directory.choice.config().membership().witness();
             // a diary that is new beside a log was lost, or the first start broke off: it tells nothing of the state
-            if (!empty && metadata.starts() > 0 && metadata.witness() != witness) {
-                throw rejected("muster.role: "
-                        + (witness
-                                ? "a witness would throw away the state that this directory holds"
-                                : "this directory was kept by a witness, which has no state")
-                        + ". Start with an empty one, and the leader readmits this node");
+            if (!empty && metadata.starts() > 0) {
+                requireRole(metadata, witness);
             }
             first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
-            if (empty && !metadata.joins()) {
-                warnIfAlone(directory.choice.config(), origin);
-            }
+            warnIfAlone(directory.choice.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
             // without a log these are other data than those that anybody has met
             NodeMetadata next = next(metadata, empty, directory.choice.random());
             directory.metadata.write(next.ofWitness(witness));
             Runnable release = closing(snapshots, directory.release);
-            NodeStorage opened =
-                    new NodeStorage(release, device, log, inForce, directory.metadata, snapshots, known.orElse(null));
+            NodeStorage opened = new NodeStorage(
+                    release,
+                    device,
+                    log,
+                    inForce,
+                    directory.metadata,
+                    snapshots,
+                    known.orElse(null),
+                    directory.supervise());
             opened.demandWhole(groups, directory.choice.config().storage().retired());
             brought.ifPresent(apart -> noteElsewhere(device));
             return opened;

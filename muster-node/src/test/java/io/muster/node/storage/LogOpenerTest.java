@@ -182,9 +182,9 @@ class LogOpenerTest {
         FilesAt storage = new FilesAt(directory.resolve("elsewhere"));
         open(storage).close();
         LogDevice files = new FileDevice(storage.path());
-        files.create("snap/begun.tmp", 1).close();
+        files.create("snap/00000001-0000000000000001-0000000000000001.tmp", 1).close();
         DataDirectory.at(directory.resolve("n1"), storage).verify();
-        assertTrue(files.exists("snap/begun.tmp"));
+        assertTrue(files.exists("snap/00000001-0000000000000001-0000000000000001.tmp"));
     }
 
     @Test

@@ -1,0 +1,138 @@
+package io.muster.node.call;
+
+import io.muster.ReentrantCallException;
+import io.muster.node.env.NodeEnvironment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks a thread while it runs user code that blocks a group: a command, a query, or saving and loading the state.
+ *
+ * <p>A blocking call from such code is rejected. An asynchronous call is sent when the section ends, so that it can
+ * still be rejected as definite if the code waits for its future.
+ */
+public final class LockedSection {
+    private static final ThreadLocal<@Nullable LockedSection> CURRENT = new ThreadLocal<>();
+
+    private final Thread owner = Thread.currentThread();
+    private final List<Runnable> deferred = new ArrayList<>();
+    private int depth;
+
+    private LockedSection() {}
+
+    /** Begins a section on this thread. Sections nest; each needs one {@link #leave}. */
+    public static LockedSection enter() {
+        LockedSection section = CURRENT.get();
+        if (section == null) {
+            section = new LockedSection();
+            CURRENT.set(section);
+        }
+        section.depth++;
+        return section;
+    }
+
+    /** Ends a section. The outermost one sends the deferred calls, in order. */
+    public void leave() {
+        if (--depth == 0) {
+            // Not remove(): that would make each query allocate a new entry in the thread's map.
+            CURRENT.set(null);
+            deferred.forEach(Runnable::run);
+        }
+    }
+
+    /** Returns whether this thread is in a section. */
+    public static boolean active() {
+        return CURRENT.get() != null;
+    }
+
+    /**
+     * Rejects a blocking call if this thread is in a section.
+     *
+     * @param call what is called, such as {@code a write}
+     */
+    public static void forbid(String call) {
+        if (active()) {
+            throw new ReentrantCallException(call);
+        }
+    }
+
+    /** Starts an asynchronous call now, or at the end of this thread's section. */
+    public static <T extends @Nullable Object> CompletableFuture<T> start(
+            NodeEnvironment environment, Supplier<CompletableFuture<T>> call) {
+        LockedSection section = CURRENT.get();
+        if (section == null) {
+            return call.get();
+        }
+        Deferred<T> future = new Deferred<>(section, null);
+        section.deferred.add(() -> future.send(environment, call));
+        return future;
+    }
+
+    /** The future of a deferred call, or a stage that depends on it. */
+    private static final class Deferred<T extends @Nullable Object> extends CompletableFuture<T> {
+        private final LockedSection section;
+        private final Deferred<?> root;
+
+        Deferred(LockedSection section, @Nullable Deferred<?> root) {
+            this.section = section;
+            this.root = root == null ? this : root;
+        }
+
+        void send(NodeEnvironment environment, Supplier<CompletableFuture<T>> call) {
+            if (isDone()) {
+                return;
+            }
+            CompletableFuture<T> sent;
+            try {
+                sent = call.get();
+            } catch (RuntimeException e) {
+                sent = CompletableFuture.failedFuture(e);
+            }
+            // The caller's stages must not run on an applier.
+            var unused = sent.whenCompleteAsync(
+                    (value, failure) -> {
+                        if (failure == null) {
+                            complete(value);
+                        } else {
+                            completeExceptionally(failure);
+                        }
+                    },
+                    task -> environment.run("muster-answer", task));
+        }
+
+        private void rejectWait() {
+            if (Thread.currentThread().equals(section.owner) && section.depth > 0) {
+                root.completeExceptionally(new ReentrantCallException("an asynchronous call"));
+            }
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            rejectWait();
+            return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            rejectWait();
+            return super.get(timeout, unit);
+        }
+
+        @Override
+        public T join() {
+            rejectWait();
+            return super.join();
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Deferred<>(section, root);
+        }
+    }
+}

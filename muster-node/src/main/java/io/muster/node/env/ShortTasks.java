@@ -1,0 +1,74 @@
+package io.muster.node.env;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs short tasks on virtual threads, and keeps those that get no thread for a later attempt.
+ *
+ * <p>A virtual thread needs a carrier, and the JVM ends idle carriers. Starting one therefore fails while the process
+ * is at its thread limit. Thread-safe.
+ */
+public final class ShortTasks {
+    /** The instance for all nodes, because the thread limit applies to the process. */
+    public static final ShortTasks PROCESS = new ShortTasks(Thread.ofVirtual().factory());
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final int WAITING_MAX = 1 << 16;
+
+    private final ThreadFactory threads;
+    private final Queue<Task> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
+
+    ShortTasks(ThreadFactory threads) {
+        this.threads = threads;
+        // The first virtual thread initializes JDK classes that start threads, and a failure there is permanent.
+        Thread unused = threads.newThread(() -> {});
+    }
+
+    /** A start that fails may have scheduled the thread already, so a task guards against a second run. */
+    private record Task(String name, Runnable work, AtomicBoolean begun) implements Runnable {
+        @Override
+        public void run() {
+            if (begun.compareAndSet(false, true)) {
+                work.run();
+            }
+        }
+    }
+
+    /** Starts a task, or keeps it for {@link #retry}. If too many are kept, the caller runs it. */
+    public void run(String name, Runnable work) {
+        Task task = new Task(name, work, new AtomicBoolean());
+        try {
+            start(task);
+        } catch (OutOfMemoryError e) {
+            if (waiting.isEmpty()) {
+                LOG.log(Level.WARNING, "MUSTER-0207 cannot start thread " + name + ", retrying: " + e.getMessage());
+            }
+            if (!waiting.offer(task)) {
+                task.run();
+            }
+        }
+    }
+
+    /** Starts the tasks that have had no thread, as far as there are threads now. */
+    public void retry() {
+        for (Task task = waiting.peek(); task != null; task = waiting.peek()) {
+            try {
+                start(task);
+            } catch (OutOfMemoryError stillShort) {
+                return;
+            }
+            waiting.remove(task);
+        }
+    }
+
+    private void start(Task task) {
+        Thread thread = threads.newThread(task);
+        thread.setName(task.name);
+        thread.start();
+    }
+}

@@ -1,0 +1,53 @@
+package io.muster.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** File access without free descriptors, and from an interrupted thread. */
+class FileConditionsTest {
+    private final AtomicInteger attempts = new AtomicInteger();
+
+    private FileOpener.Attempt<Integer> failingTwice(String reason) {
+        return () -> {
+            if (attempts.incrementAndGet() <= 2) {
+                throw new FileSystemException("f", null, reason);
+            }
+            return attempts.get();
+        };
+    }
+
+    @Test
+    void anOpenIsRepeatedWhileDescriptorsAreShort() throws IOException {
+        assertEquals(3, FileOpener.open(Duration.ofMinutes(1), failingTwice("Too many open files")));
+    }
+
+    @Test
+    void otherFailuresAndAnExpiredWaitAreThrown() {
+        assertThrows(IOException.class, () -> FileOpener.open(Duration.ofMinutes(1), failingTwice("I/O error")));
+        assertThrows(IOException.class, () -> FileOpener.open(Duration.ZERO, failingTwice("Too many open files")));
+        assertEquals(2, attempts.get());
+    }
+
+    @Test
+    void anInterruptClosesNoFileAndIsKept(@TempDir Path directory) {
+        FileDevice device = new FileDevice(directory);
+        Thread.currentThread().interrupt();
+        try (LogDevice.File file = device.create("snap/a", 8)) {
+            file.force();
+            device.forceDirectory("snap");
+            assertEquals(file.size(), file.read(0, ByteBuffer.allocate(8)));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+    }
+}
