@@ -307,9 +307,7 @@ final class ConfigReader {
         return new MusterConfig.Health(
                 MusterConfig.Readiness.valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_')),
                 values.duration(ConfigKeys.HEALTH_MAX_LAG),
-                values.duration(ConfigKeys.HEALTH_STUCK_AFTER),
-                MusterConfig.Divergence.valueOf(
-                        values.choice(MembershipKeys.DIVERGENCE).toUpperCase(Locale.ROOT)));
+                values.duration(ConfigKeys.HEALTH_STUCK_AFTER));
     }
 
     private Map<String, String> beans() {
@@ -319,6 +317,9 @@ final class ConfigReader {
             if (value != null) {
                 beans.put(name, value);
             }
+        }
+        if (values.choice(MembershipKeys.DIVERGENCE).equals("report")) {
+            beans.put(MembershipKeys.DIVERGENCE.name(), "report");
         }
         if (values.choice(CheckKeys.DETERMINISM).equals("warn")) {
             beans.put(CheckKeys.DETERMINISM.name(), "warn");

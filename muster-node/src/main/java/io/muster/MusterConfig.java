@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param sessions deduplication of retries
  * @param health readiness and liveness criteria
  * @param shutdownTimeout the time limit of a graceful shutdown
- * @param beans the {@code muster.bean.*} values and non-default {@code muster.checks.*} values by full key,
- *     interpreted by the CDI extension
+ * @param beans the {@code muster.bean.*} values and non-default {@code muster.checks.*} and
+ *     {@code muster.divergence} values by full key
  */
 public record MusterConfig(
         Preset preset,
@@ -380,19 +380,17 @@ public record MusterConfig(
      * @param readiness the readiness criteria
      * @param maxLag how long the applied state may lag behind the leader's commit index
      * @param stuckAfter how long the event loop, log or applier may make no progress before liveness fails
-     * @param divergence what a replica does when its state differs from the majority's
      */
-    public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter, Divergence divergence) {
-        /**
-         * Creates criteria with {@link Divergence#REPAIR}.
-         *
-         * @param readiness the readiness criteria
-         * @param maxLag how long the applied state may lag behind the leader's commit index
-         * @param stuckAfter how long a thread may make no progress before liveness fails
-         */
-        public Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {
-            this(readiness, maxLag, stuckAfter, Divergence.REPAIR);
-        }
+    public record Health(Readiness readiness, Duration maxLag, Duration stuckAfter) {}
+
+    /**
+     * Returns the value of {@code muster.divergence}.
+     *
+     * @return what a replica does when its state differs from the majority's
+     */
+    public Divergence divergence() {
+        // A new record component would break the record patterns of released programs.
+        return "report".equals(beans.get(MembershipKeys.DIVERGENCE.name())) ? Divergence.REPORT : Divergence.REPAIR;
     }
 
     /** What a replica does when its state differs from the majority's. */

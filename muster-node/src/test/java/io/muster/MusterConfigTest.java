@@ -188,14 +188,11 @@ class MusterConfigTest {
                         Duration.ofMinutes(9), Duration.ofHours(10), 1234, MusterConfig.SessionText.COOKIE),
                 config.sessions());
         assertEquals(
-                new MusterConfig.Health(
-                        MusterConfig.Readiness.QUORUM,
-                        Duration.ofSeconds(3),
-                        Duration.ofSeconds(33),
-                        MusterConfig.Divergence.REPORT),
+                new MusterConfig.Health(MusterConfig.Readiness.QUORUM, Duration.ofSeconds(3), Duration.ofSeconds(33)),
                 config.health());
         assertEquals(Duration.ofSeconds(12), config.shutdownTimeout());
-        assertEquals(Map.of("muster.checks.determinism", "warn"), config.beans());
+        assertEquals(Map.of("muster.checks.determinism", "warn", "muster.divergence", "report"), config.beans());
+        assertEquals(MusterConfig.Divergence.REPORT, config.divergence());
     }
 
     private static void assertMembership(MusterConfig config) {

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("deep")
 class ReplayTest {
     private static final long SEED = 7_000;
     private static final Set<String> FOLLOWING = Set.of("restart", "tenants", "given up");

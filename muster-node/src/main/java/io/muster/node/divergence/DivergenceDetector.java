@@ -245,7 +245,7 @@ public final class DivergenceDetector {
             report(own, differing);
         }
         List<Long> majority = majority(own.checkpoint(), differing);
-        boolean repairs = context.config().health().divergence() == MusterConfig.Divergence.REPAIR;
+        boolean repairs = context.config().divergence() == MusterConfig.Divergence.REPAIR;
         if (repairs && !majority.isEmpty() && state.handler().unsavable() == null) {
             LOG.log(
                     Level.ERROR,

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Systems that are broken on purpose, seen from outside only: no oracle looks into them, so nothing but the judgement
  * over the history of their callers can notice.
  */
+@Tag("deep")
 class BrokenSystemTest {
     private static final int SEEDS = 12;
 
