@@ -68,11 +68,8 @@ class RenamedMembersTest {
                 container.get(Original.class).post(new Original.Post("k" + i, 2));
             }
         }
-        RuntimeException refused = assertThrows(RuntimeException.class, () -> {
-            try (Container container = Container.with(config, Careless.class)) {
-                container.get(Careless.class).post(new Careless.Post("k0", 2));
-            }
-        });
+        RuntimeException refused = assertThrows(RuntimeException.class, () -> Container.with(config, Careless.class)
+                .close());
         assertTrue(String.valueOf(refused.getMessage()).contains("add @Formerly(\""), refused::toString);
         try (Container container = Container.with(config, Renamed.class)) {
             assertEquals(100, container.get(Renamed.class).sum());

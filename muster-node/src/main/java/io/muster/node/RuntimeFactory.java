@@ -44,7 +44,12 @@ public final class RuntimeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
-        return new NodeAssembly(config, groups, kinds, schema, environment, storage).start();
+        RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage).start();
+        // A simulated node makes no progress while its caller waits here.
+        if (environment.equals(NodeEnvironment.REAL)) {
+            RecoveryCheck.await(node, groups.keySet(), environment);
+        }
+        return node;
     }
 
     @Override
