@@ -158,7 +158,7 @@ class AdministrationTest extends WithCluster {
 
     @Test
     void whatMakesNoSenseIsRefusedWithAReason() {
-        assertRefused(Reason.IMPOSSIBLE, "no member", () -> of(follower).promote("n9", Cluster.TIMEOUT));
+        assertRefused(Reason.IMPOSSIBLE, "not a member", () -> of(follower).promote("n9", Cluster.TIMEOUT));
         assertRefused(
                 Reason.IMPOSSIBLE, "does not vote", () -> of(follower).transfer(Cluster.GROUP, "n9", Cluster.TIMEOUT));
         assertRefused(Reason.IMPOSSIBLE, "twice", () -> of(follower)

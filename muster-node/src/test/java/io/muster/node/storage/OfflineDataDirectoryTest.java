@@ -223,7 +223,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         Map<String, Long> before = sums(data);
         cluster.stop(2);
         Cluster.Member back = cluster.start(0);
-        Await.until("it has heard of the one that runs", () -> back.reason().contains("have it for a member: [n2]"));
+        Await.until("it has heard of the one that runs", () -> back.reason().contains("list it as a member: [n2]"));
         String reason = back.reason();
         assertTrue(reason.contains("MUSTER-0203") && reason.contains(" at offset "), reason);
         assertEquals(before, sums(data));
@@ -406,14 +406,12 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
-    void aFileThatIsNoSegmentStopsARepair() throws IOException {
+    void aStrayFileIsNoFinding() throws IOException {
         cluster = Cluster.started(directory, 1);
         cluster.leader().write("one");
         cluster.stop(0);
         Files.writeString(cluster.data(0).resolve("log").resolve("notes.txt"), "by hand");
-        assertFound(cluster.data(0), Meaning.BLOCKED, "log/notes.txt", 0);
-        assertThrows(
-                StorageException.class, () -> DataDirectory.at(cluster.data(0)).repair());
+        assertEquals(List.of(), DataDirectory.at(cluster.data(0)).verify().findings());
     }
 
     /** The start looks at the ends of a snapshot only, so the damage is found when the state is read back. */
