@@ -411,7 +411,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         cluster.leader().write("one");
         cluster.stop(0);
         Files.writeString(cluster.data(0).resolve("log").resolve("notes.txt"), "by hand");
-        assertEquals(List.of(), DataDirectory.at(cluster.data(0)).verify().findings());
+        assertEquals(List.of(), verify(cluster.data(0)));
     }
 
     /** The start looks at the ends of a snapshot only, so the damage is found when the state is read back. */
