@@ -222,7 +222,10 @@
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
-            <printSummary>false</printSummary>
+            <!-- No line for each test class; the totals and the failures are still printed. -->
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <systemPropertyVariables>
               <muster.deep>${muster.deep}</muster.deep>
             </systemPropertyVariables>
@@ -237,7 +240,10 @@
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
-            <printSummary>false</printSummary>
+            <!-- No line for each test class; the totals and the failures are still printed. -->
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <systemPropertyVariables>
               <muster.deep>${muster.deep}</muster.deep>
             </systemPropertyVariables>

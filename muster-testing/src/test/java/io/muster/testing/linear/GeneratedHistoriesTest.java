@@ -19,10 +19,8 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /** Properties over histories that jqwik draws; it takes operations out of one that fails while it still does. */
-@Tag("deep")
 class GeneratedHistoriesTest {
     /** A legal history, and a source of chance for whoever spoils it. */
     record Drawn(Kind kind, List<Operation> operations, long chance) {}
