@@ -33,7 +33,7 @@ public record RollingRestart() implements Nemesis {
         order.addAll(scene.cluster().others(order.getFirst()));
         for (NodeProcess node : order) {
             steps.add(restart(scene, node));
-            led |= steps.getLast().contains("led");
+            led |= steps.getLast().contains("(leader)");
         }
         Scene.demand(led, "no leader was stopped: " + steps);
         unknown = scene.progress().count(Verdict.UNKNOWN) - unknown;
