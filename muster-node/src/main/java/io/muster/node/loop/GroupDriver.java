@@ -227,7 +227,7 @@ public final class GroupDriver {
     }
 
     void received(Message message) {
-        // whoever stops has just handed over, and would refuse all writes
+        // A stopping node has just transferred leadership, and would refuse all writes.
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
         if (!late && fence.hears(message)) {
@@ -372,7 +372,7 @@ public final class GroupDriver {
             calls.turn(now);
             proposals.flush();
             reads.turn(now);
-            // before anything leaves: whoever hears of a commit finds it in every read by lease, and no vote or
+            // Before any message leaves: every lease read must see an announced commit, and no vote or
             // transfer leaves a leader that still reads by itself
             readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();

@@ -87,7 +87,7 @@ public final class MembershipCoordinator {
         return placement;
     }
 
-    /** Another leader, or none: what the old one was asked may have begun, and whoever asked looks for himself. */
+    /** Records the new leader. Requests sent to the old one fail as unfinished, since they may have begun. */
     public void leaderIs(long key, boolean self) {
         if (key != leader) {
             disconnected(leader);
@@ -111,7 +111,7 @@ public final class MembershipCoordinator {
         return new NoQuorumException(why, election, null);
     }
 
-    /** Somebody on this node has a motion. */
+    /** Submits a request from a caller on this node. */
     public void ask(AdminRequest adminRequest, Answer answer) {
         if (leads) {
             put(adminRequest, answer);
@@ -222,7 +222,7 @@ public final class MembershipCoordinator {
     }
 
     /**
-     * Lets the autopilot look at the members, and hands over to somebody who shall rather lead.
+     * Submits the changes of the autopilot, and transfers leadership if another voter should lead.
      *
      * @param seen the replica as it was lately
      */

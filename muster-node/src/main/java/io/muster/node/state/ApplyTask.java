@@ -18,7 +18,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         this.state = state;
     }
 
-    /** Committed entries, with whoever waits for each. */
+    /** Committed entries, with the call that waits for each. */
     public static final class Entries extends ApplyTask {
         final List<Entry> entries;
         /** One place for each entry, null where nobody on this node waits. */
