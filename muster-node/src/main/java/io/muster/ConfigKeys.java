@@ -1,5 +1,6 @@
 package io.muster;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -383,7 +384,7 @@ public final class ConfigKeys {
             "off",
             "required");
 
-    private static final List<Key> ALL = List.of(
+    private static final List<Key> IN_COMPONENTS = List.of(
             PRESET,
             NODE_ID,
             NODE_HOST,
@@ -447,7 +448,30 @@ public final class ConfigKeys {
             CheckKeys.DETERMINISM,
             TLS_MODE);
 
+    private static final List<Key> ALL =
+            Stream.concat(IN_COMPONENTS.stream(), extra().stream()).toList();
+
     private ConfigKeys() {}
+
+    /** Returns the keys that have no component in {@link MusterConfig}, whose constructor must not change. */
+    static List<Key> extra() {
+        List<Key> keys = new ArrayList<>();
+        keys.addAll(ServiceKeys.ALL);
+        return keys;
+    }
+
+    /**
+     * {@return the key with the given name}
+     *
+     * @param name full name
+     * @throws IllegalArgumentException if the catalog has no such key
+     */
+    public static Key named(String name) {
+        return ALL.stream()
+                .filter(key -> key.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is not a configuration key of Muster"));
+    }
 
     /** {@return all keys with a fixed name, in the order of the documentation} */
     public static List<Key> all() {

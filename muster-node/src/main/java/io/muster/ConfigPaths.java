@@ -121,7 +121,8 @@ final class ConfigPaths {
         }
     }
 
-    private @Nullable Path path(ConfigKeys.Key key, String text) {
+    @Nullable
+    Path path(ConfigKeys.Key key, String text) {
         try {
             if (text.startsWith("file:/")) {
                 return Path.of(URI.create(text.replace(" ", "%20")));

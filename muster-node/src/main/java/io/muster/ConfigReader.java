@@ -67,7 +67,7 @@ final class ConfigReader {
                                 values.choice(ConfigKeys.SESSION_HTTP).toUpperCase(Locale.ROOT))),
                 health(),
                 values.duration(ConfigKeys.SHUTDOWN_TIMEOUT),
-                beans());
+                beans(preset));
         new ConfigRules(values).check(config);
         List<MusterConfig.Problem> errors = values.errors();
         return new MusterConfig.Reading(
@@ -310,7 +310,20 @@ final class ConfigReader {
                 values.duration(ConfigKeys.HEALTH_STUCK_AFTER));
     }
 
-    private Map<String, String> beans() {
+    /** Returns the default of a key, which must not be computed, in the spelling of {@link #canonical}. */
+    static String canonicalDefault(ConfigKeys.Key key, Preset preset) {
+        String text = key.unset().under(preset);
+        return switch (key.type()) {
+            case INTEGER -> Long.toString(ConfigText.integer(text));
+            case SIZE -> Long.toString(ConfigText.size(text));
+            case PERCENT -> Long.toString(ConfigText.percent(text));
+            case FACTOR -> Double.toString(ConfigText.factor(text));
+            case DURATION -> ConfigText.duration(text).toString();
+            case CHOICE, PATH, TEXT, ADDRESS, PEERS -> text;
+        };
+    }
+
+    private Map<String, String> beans(Preset preset) {
         Map<String, String> beans = new TreeMap<>();
         for (String name : names) {
             String value = ConfigKeys.beanKey(name) ? source.apply(name) : null;
@@ -324,6 +337,28 @@ final class ConfigReader {
         if (values.choice(CheckKeys.DETERMINISM).equals("warn")) {
             beans.put(CheckKeys.DETERMINISM.name(), "warn");
         }
+        for (ConfigKeys.Key key : ConfigKeys.extra()) {
+            if (values.set(key) != null) {
+                String value = canonical(key);
+                if (key.unset().computed() || !value.equals(canonicalDefault(key, preset))) {
+                    beans.put(key.name(), value);
+                }
+            }
+        }
         return beans;
+    }
+
+    /** Checks a value that is set, and returns it in the one spelling that {@link MusterConfig} parses. */
+    private String canonical(ConfigKeys.Key key) {
+        return switch (key.type()) {
+            case INTEGER -> Long.toString(values.integer(key, key.low()));
+            case SIZE -> Long.toString(values.size(key, key.low()));
+            case PERCENT -> Long.toString(values.percent(key));
+            case FACTOR -> Double.toString(values.factor(key));
+            case DURATION -> values.duration(key, Duration.ofMillis(key.low())).toString();
+            case CHOICE -> values.choice(key);
+            case PATH -> Objects.toString(paths.path(key, values.text(key)), "");
+            case TEXT, ADDRESS, PEERS -> values.text(key);
+        };
     }
 }

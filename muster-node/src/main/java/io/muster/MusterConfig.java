@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param sessions deduplication of retries
  * @param health readiness and liveness criteria
  * @param shutdownTimeout the time limit of a graceful shutdown
- * @param beans the {@code muster.bean.*} values and non-default {@code muster.checks.*} and
- *     {@code muster.divergence} values by full key
+ * @param beans the {@code muster.bean.*} values, and the non-default values of keys that have no component, by full
+ *     key; see {@link #text}
  */
 public record MusterConfig(
         Preset preset,
@@ -74,6 +74,39 @@ public record MusterConfig(
      */
     public static Duration duration(String text) {
         return ConfigText.duration(text);
+    }
+
+    /**
+     * Returns the value of a duration key that has no component in this record.
+     *
+     * @param key from {@link ConfigKeys#named}
+     * @return the value or the default; empty if the key is not set and its default depends on other values
+     */
+    public Optional<Duration> duration(ConfigKeys.Key key) {
+        return text(key).map(Duration::parse);
+    }
+
+    /**
+     * Returns the value of a number, size or percentage key that has no component in this record.
+     *
+     * @param key from {@link ConfigKeys#named}
+     * @return the value or the default; empty if the key is not set and its default depends on other values
+     */
+    public Optional<Long> number(ConfigKeys.Key key) {
+        return text(key).map(Long::valueOf);
+    }
+
+    /**
+     * Returns the value of a key that has no component in this record, such as the keys of the services.
+     *
+     * @param key from {@link ConfigKeys#named}
+     * @return the value or the default; empty if the key is not set and its default depends on other values
+     */
+    public Optional<String> text(ConfigKeys.Key key) {
+        String value = beans.get(key.name());
+        return value != null || key.unset().computed()
+                ? Optional.ofNullable(value)
+                : Optional.of(ConfigReader.canonicalDefault(key, preset));
     }
 
     /**

@@ -122,6 +122,19 @@ class MusterConfigTest {
     }
 
     @Test
+    void keysWithoutAComponentAreCheckedAndReadInOneSpelling() {
+        ConfigKeys.Key ttl = ConfigKeys.named("muster.lease.ttl");
+        ConfigKeys.Key adopt = ConfigKeys.named("muster.scheduling.adopt");
+        assertEquals(
+                Duration.ofMinutes(10),
+                read(ttl.name(), "'10 minutes'").orThrow().duration(ttl).orElseThrow());
+        assertEquals("true", read(adopt.name(), "yes").orThrow().text(adopt).orElseThrow());
+        assertEquals("false", read(ttl.name(), "1s").orThrow().text(adopt).orElseThrow());
+        assertTrue(read(adopt.name(), "no").orThrow().duration(ttl).isEmpty());
+        assertEquals(ttl.name(), read(ttl.name(), "3000").errors().getFirst().key());
+    }
+
+    @Test
     void labelsHaveToFitIntoAHandshake() {
         String many = "a%062d,b%062d,c%062d,d%062d,e%062d,f%062d,g%062d,h%062d".formatted(1, 1, 1, 1, 1, 1, 1, 1);
         assertEquals(
@@ -149,7 +162,12 @@ class MusterConfigTest {
     void everyKeyOfTheCatalogueReachesTheConfiguration() {
         Map<String, String> values = everyKey();
         assertEquals(
-                ConfigKeys.all().stream().map(ConfigKeys.Key::name).sorted().toList(), List.copyOf(values.keySet()));
+                ConfigKeys.all().stream()
+                        .filter(key -> !ConfigKeys.extra().contains(key))
+                        .map(ConfigKeys.Key::name)
+                        .sorted()
+                        .toList(),
+                List.copyOf(values.keySet()));
         Map<String, String> byFile = new TreeMap<>(values);
         byFile.remove("muster.discovery.dns");
         assertEquals(
