@@ -44,4 +44,13 @@ public interface ApplyContext {
      * @return a new UUID on each call
      */
     UUID nextUuid();
+
+    /**
+     * Publishes a notice to the {@linkplain Group#subscribe subscribers} of this replica, once the command is applied.
+     * Notices are neither stored nor sent: each replica publishes its own, and does so again when it replays the log.
+     * The notices of a rejected command are discarded.
+     *
+     * @param notice an immutable object that holds no reference into mutable state
+     */
+    default void publish(Object notice) {}
 }

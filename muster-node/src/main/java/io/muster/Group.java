@@ -135,6 +135,16 @@ public interface Group {
      */
     CompletableFuture<Long> whenApplied(long index, Duration timeout);
 
+    /**
+     * Subscribes to the notices that this group's commands {@linkplain ApplyContext#publish publish} on this node.
+     *
+     * @param subscriber receives a {@link Subscriber#reset} first, then the notices of later entries
+     * @return a handle that ends the subscription when closed; a call of the subscriber in progress is not awaited
+     */
+    default AutoCloseable subscribe(Subscriber subscriber) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not deliver notices");
+    }
+
     /** {@return the current local status of this group, without blocking} */
     ClusterStatus status();
 }

@@ -46,8 +46,10 @@ public final class MusterNode implements AutoCloseable {
     private static final Logger LOG = System.getLogger("io.muster");
 
     private final RunningNode running;
+    private final MusterConfig config;
 
-    private MusterNode(RunningNode running) {
+    private MusterNode(RunningNode running, MusterConfig config) {
+        this.config = config;
         this.running = running;
     }
 
@@ -83,7 +85,8 @@ public final class MusterNode implements AutoCloseable {
         }
         all.forEach(MusterNode::warnIfUnsavable);
         return new MusterNode(
-                NodeFactory.installed().start(config, Collections.unmodifiableMap(all), kinds, schema, storage));
+                NodeFactory.installed().start(config, Collections.unmodifiableMap(all), kinds, schema, storage),
+                config);
     }
 
     static void warnIfUnsavable(String group, CommandHandler handler) {
@@ -98,6 +101,16 @@ public final class MusterNode implements AutoCloseable {
     /** {@return the id of this node} */
     public String id() {
         return running.id();
+    }
+
+    /** {@return the configuration that this node was started with} */
+    public MusterConfig config() {
+        return config;
+    }
+
+    /** {@return the threads and clocks of this node, which the simulator replaces} */
+    public Host host() {
+        return running.host();
     }
 
     /**

@@ -3,6 +3,9 @@ package io.muster.apply;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ final class EntryContext implements ApplyContext {
 
     private @Nullable RandomGenerator random;
     private int uuids;
+    private List<Object> notices = List.of();
 
     EntryContext(long index, long term, String group, long groupSeed, long millis, CommandId commandId) {
         this.index = index;
@@ -71,6 +75,20 @@ final class EntryContext implements ApplyContext {
         long high = (millis << 16) | 0x7000L | (counter & 0xFFFL);
         long low = 0x8000_0000_0000_0000L | (Fingerprint.then(~seed, counter) >>> 2);
         return new UUID(high, low);
+    }
+
+    @Override
+    public void publish(Object notice) {
+        Objects.requireNonNull(notice, "notice");
+        if (notices.isEmpty()) {
+            notices = new ArrayList<>(2);
+        }
+        notices.add(notice);
+    }
+
+    /** Returns what the command has published, in order. */
+    List<Object> notices() {
+        return notices;
     }
 
     /** A SplitMix64 generator, which yields the same values for the same seed on every JVM. */

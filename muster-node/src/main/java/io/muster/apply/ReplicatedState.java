@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class ReplicatedState {
     private long duplicates;
     private long resultHash;
     private boolean ran;
+    private List<Object> notices = List.of();
     private @Nullable String halted;
 
     /**
@@ -177,6 +179,7 @@ public final class ReplicatedState {
                 "S5",
                 () -> "entry " + entry.index() + " given to group " + group + " that has applied " + applied);
         ran = false;
+        notices = List.of();
         Applied outcome;
         try {
             outcome = switch (entry.kind()) {
@@ -257,7 +260,9 @@ public final class ReplicatedState {
     private Stored run(Entry entry, Envelope.Command command) {
         EntryContext context = new EntryContext(entry.index(), entry.term(), name, groupSeed, logMillis, command.id());
         try {
-            return new Stored(Applied.Kind.RESULT, entry.index(), handler.apply(command.bytes(), context));
+            byte[] result = handler.apply(command.bytes(), context);
+            notices = context.notices();
+            return new Stored(Applied.Kind.RESULT, entry.index(), result);
         } catch (CommandRejectedException e) {
             // without its text, which may differ between builds
             return new Stored(Applied.Kind.REJECTED, entry.index(), NO_RESULT);
@@ -367,5 +372,14 @@ public final class ReplicatedState {
      */
     public long logMillis() {
         return logMillis;
+    }
+
+    /**
+     * Returns the notices that the last entry published.
+     *
+     * @return empty unless the entry ran a command
+     */
+    public List<Object> notices() {
+        return notices;
     }
 }

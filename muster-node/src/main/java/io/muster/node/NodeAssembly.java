@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.StorageException;
 import io.muster.apply.Envelope;
@@ -13,6 +14,7 @@ import io.muster.node.bootstrap.ClusterFormation;
 import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.LockedSection;
 import io.muster.node.call.Request;
 import io.muster.node.client.GroupView;
 import io.muster.node.client.StatusView;
@@ -20,6 +22,7 @@ import io.muster.node.client.Watches;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeHost;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.env.NodeThreads;
@@ -67,7 +70,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,7 @@ public final class NodeAssembly {
     private final EventHub events;
     private final CallLimiter admission;
     private final TickClock clock;
+    private final Host host;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
 
     /** Whose data lie where they lie by default. */
@@ -130,6 +133,7 @@ public final class NodeAssembly {
         this.random = environment.random();
         this.events = new EventHub(environment);
         this.classLoader = Thread.currentThread().getContextClassLoader();
+        this.host = new NodeHost(environment, classLoader, () -> LockedSection.forbid("a wait"));
         this.admission = new CallLimiter(config.limits(), environment);
         this.clock = new TickClock(environment.nanoTime(), config.timing());
         GroupView nothing = () -> "MUSTER-0103 this node is starting";
@@ -138,6 +142,10 @@ public final class NodeAssembly {
 
     MusterConfig config() {
         return config;
+    }
+
+    Host host() {
+        return host;
     }
 
     EventHub events() {
@@ -346,7 +354,7 @@ public final class NodeAssembly {
         NodeSupervisor life =
                 new NodeSupervisor(context, transport, addresses, discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
-        NodeThreads threads = threads(life, loop, storage, context, ids.values());
+        NodeThreads threads = threads(life, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
         GroupFactory maker = new GroupFactory(
                 ids.size(), clock, admission, events, environment, random, health, context, loop, view);
@@ -382,7 +390,7 @@ public final class NodeAssembly {
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
         life.begin(parts, keeper(maker, table, storage));
         RunningNode node = new NodeRuntime(
-                parts, loop.requests(), new MetricsCollector(parts, transport, context.failureDetector()));
+                parts, loop.requests(), new MetricsCollector(parts, transport, context.failureDetector()), host);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;
@@ -415,7 +423,7 @@ public final class NodeAssembly {
     }
 
     private NodeThreads threads(
-            NodeSupervisor life, NodeLoop loop, NodeStorage storage, NodeContext context, Collection<Integer> groups) {
+            NodeSupervisor life, NodeLoop loop, NodeStorage storage, NodeContext context, Map<String, Integer> groups) {
         LogStore log = storage.log();
         MusterConfig.Snapshots how = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
@@ -425,7 +433,7 @@ public final class NodeAssembly {
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(), SnapshotWorker.pace(how.throttle()), random.nextLong() >>> 2, news);
         List<Applier> appliers = new ArrayList<>();
-        for (int left = ApplierPool.needed(groups.size(), !kinds.isEmpty()); left > 0; left--) {
+        for (int left = ApplierPool.needed(groups, !kinds.isEmpty()); left > 0; left--) {
             ApplyProgress applyProgress = new ApplyProgress(environment::nanoTime);
             SnapshotScheduler scheduler = new SnapshotScheduler(
                     storage.snapshots(),

@@ -5,6 +5,7 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
+import io.muster.Host;
 import io.muster.duty.Mailbox;
 import io.muster.duty.Worker;
 import io.muster.node.call.Request;
@@ -44,10 +45,12 @@ final class NodeRuntime implements RunningNode {
     private final Mailbox<Request> loop;
     private final MetricsCollector metrics;
     private final NodeHealth health;
+    private final Host host;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, MetricsCollector metrics) {
+    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, MetricsCollector metrics, Host host) {
+        this.host = host;
         this.parts = parts;
         this.metrics = metrics;
         this.loop = loop;
@@ -111,6 +114,11 @@ final class NodeRuntime implements RunningNode {
     @Override
     public Conditions when(String group) {
         return unit(group).watches();
+    }
+
+    @Override
+    public Host host() {
+        return host;
     }
 
     @Override

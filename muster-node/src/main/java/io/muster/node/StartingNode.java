@@ -8,8 +8,10 @@ import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.Conditions;
 import io.muster.Group;
+import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
@@ -186,6 +188,11 @@ final class StartingNode implements RunningNode {
     private Watches watches(String group) {
         demand(group);
         return Objects.requireNonNull(assembly.watches().get(group));
+    }
+
+    @Override
+    public Host host() {
+        return assembly.host();
     }
 
     @Override
@@ -371,6 +378,11 @@ final class StartingNode implements RunningNode {
         @Override
         public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
             return opened == null ? CompletableFuture.failedFuture(notReady(null)) : real().whenApplied(index, timeout);
+        }
+
+        @Override
+        public AutoCloseable subscribe(Subscriber subscriber) {
+            return watches(name).notices().subscribe(subscriber);
         }
 
         @Override

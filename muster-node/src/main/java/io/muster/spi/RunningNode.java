@@ -5,6 +5,7 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
+import io.muster.Host;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -73,6 +74,11 @@ public interface RunningNode extends AutoCloseable {
      * @throws IllegalArgumentException if this node has no such group
      */
     Conditions when(String group);
+
+    /** {@return the threads and clocks of this node} */
+    default Host host() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no host");
+    }
 
     /** {@return the interface for changing members, leaders and groups} */
     Administration administration();

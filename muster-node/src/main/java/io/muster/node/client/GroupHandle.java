@@ -10,6 +10,7 @@ import io.muster.Group;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
+import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
@@ -315,6 +316,11 @@ public final class GroupHandle implements Group, AsyncReads {
     @Override
     public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
         return LockedSection.start(environment, () -> reads.whenApplied(index, timeout));
+    }
+
+    @Override
+    public AutoCloseable subscribe(Subscriber subscriber) {
+        return state.notices().subscribe(subscriber);
     }
 
     @Override

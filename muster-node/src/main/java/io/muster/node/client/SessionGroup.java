@@ -4,6 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.Group;
+import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.node.state.GroupStateMachine;
@@ -159,6 +160,11 @@ final class SessionGroup implements Group, AsyncReads {
     @Override
     public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
         return group.whenApplied(index, timeout);
+    }
+
+    @Override
+    public AutoCloseable subscribe(Subscriber subscriber) {
+        return group.subscribe(subscriber);
     }
 
     @Override

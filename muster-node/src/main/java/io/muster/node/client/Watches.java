@@ -10,6 +10,7 @@ import io.muster.OverloadedException;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.LockedSection;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NoticeHub;
 import io.muster.wire.NodeKey;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class Watches implements Conditions {
     private final String group;
     private final MusterConfig config;
     private final NodeEnvironment environment;
+    private final NoticeHub notices;
     private final Queue<Watch<?>> open = new ConcurrentLinkedQueue<>();
     private final Semaphore places = new Semaphore(OPEN_MAX);
     private volatile GroupView sight;
@@ -73,10 +75,16 @@ public final class Watches implements Conditions {
      * @param sight what there is to see before {@link #lookAt}
      */
     public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView sight) {
+        this.notices = new NoticeHub(group, environment);
         this.group = group;
         this.config = config;
         this.environment = environment;
         this.sight = sight;
+    }
+
+    /** Returns the subscriptions of the group, which like conditions may precede its replica. */
+    public NoticeHub notices() {
+        return notices;
     }
 
     public void lookAt(GroupView other) {

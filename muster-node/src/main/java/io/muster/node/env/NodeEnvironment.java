@@ -15,7 +15,12 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -118,6 +123,34 @@ public interface NodeEnvironment {
      */
     default void run(String name, Runnable task) {
         ShortTasks.PROCESS.run(name, task);
+    }
+
+    /** Like {@link #run}, for a task that may wait for calls of the node. */
+    default void runBlocking(String name, Runnable task) {
+        run(name, task);
+    }
+
+    /** Rethrows a failure of user code that must end its thread. Only a simulated crash is one. */
+    default void rethrowIfFatal(Throwable failure) {}
+
+    /** Starts a thread for {@link io.muster.Host#start}; what the task throws goes to {@code onFailure}. */
+    default Thread start(String name, Runnable task, Consumer<Throwable> onFailure) {
+        return Thread.ofVirtual()
+                .name(name)
+                .inheritInheritableThreadLocals(false)
+                .uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure))
+                .start(task);
+    }
+
+    /** Waits for the whole time, unless the thread is interrupted. */
+    default void sleep(long nanos) throws InterruptedException {
+        Thread.sleep(Duration.ofNanos(nanos));
+    }
+
+    /** Waits for a future, like {@link CompletableFuture#get(long, TimeUnit)}. */
+    default <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(nanos, TimeUnit.NANOSECONDS);
     }
 
     /**

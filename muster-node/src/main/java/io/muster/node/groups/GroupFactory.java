@@ -81,7 +81,8 @@ public record GroupFactory(
         // a witness, too, must know which groups there are
         boolean stateless = config().membership().witness() && !name.equals(GroupIds.CATALOG_NAME);
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
-        GroupStateMachine state = stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler);
+        GroupStateMachine state =
+                stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler, waiting.notices());
         if (!stateless && environment.comparesReplicas()) {
             state.compareWithPeers(new DivergenceContext(
                     name,

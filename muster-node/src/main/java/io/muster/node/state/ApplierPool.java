@@ -2,45 +2,73 @@ package io.muster.node.state;
 
 import io.muster.duty.Mailbox;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Assigns each group to one applier thread, so that its commands keep their order.
  *
- * <p>While there are no more groups than appliers, a blocked group delays no other.
- *
- * @param all the appliers
- * @param staticGroups ids of the groups that last as long as the node, in ascending order
+ * <p>While there are no more groups than appliers, a blocked group delays no other. The groups of Muster's services
+ * never share an applier with the application's, so that a slow command cannot delay the renewal of a lease.
  */
-@SuppressWarnings("ArrayRecordComponent")
-public // never compared
-record ApplierPool(List<Applier> all, int[] staticGroups) {
-    /** More of them would let fewer groups wait for each other, and take memory from everybody. */
+public final class ApplierPool {
+    /** The most appliers for the application, and the most for services. Each one costs memory. */
     static final int MAX = 8;
 
-    public static final ApplierPool NONE = new ApplierPool(List.of(), new int[0]);
+    public static final ApplierPool NONE = new ApplierPool(List.of(), Map.of());
+
+    private final List<Applier> forApplication;
+    private final List<Applier> forServices;
+    // The ids of static groups, in ascending order.
+    private final int[] applicationGroups;
+    private final int[] serviceGroups;
+
+    private ApplierPool(List<Applier> all, Map<String, Integer> staticGroups) {
+        this.applicationGroups = ids(staticGroups, false);
+        this.serviceGroups = ids(staticGroups, true);
+        int split = all.size() - Math.min(MAX, serviceGroups.length);
+        this.forApplication = List.copyOf(all.subList(0, split));
+        this.forServices = List.copyOf(all.subList(split, all.size()));
+    }
+
+    /** The group catalog has the prefix of services, but runs beside the groups that it lists. */
+    private static boolean isService(String group) {
+        return group.startsWith("muster-") && !group.equals("muster-groups");
+    }
+
+    private static int[] ids(Map<String, Integer> groups, boolean ofServices) {
+        return groups.entrySet().stream()
+                .filter(group -> isService(group.getKey()) == ofServices)
+                .mapToInt(Map.Entry::getValue)
+                .sorted()
+                .toArray();
+    }
 
     /**
-     * How many a node needs.
+     * Returns how many appliers a node needs.
      *
-     * @param groups how many groups it has from the beginning
-     * @param more whether others can be created
+     * @param staticGroups the ids of its static groups, by name
+     * @param more whether groups can be created at run time
      */
-    public static int needed(int groups, boolean more) {
-        return more ? MAX : Math.min(MAX, groups);
+    public static int needed(Map<String, Integer> staticGroups, boolean more) {
+        int services = ids(staticGroups, true).length;
+        return Math.min(MAX, services) + (more ? MAX : Math.clamp(staticGroups.size() - (long) services, 1, MAX));
     }
 
-    public static ApplierPool of(List<Applier> all, Collection<Integer> staticGroups) {
-        return new ApplierPool(
-                all, staticGroups.stream().mapToInt(Integer::intValue).sorted().toArray());
+    /** Creates a pool of as many appliers as {@link #needed} returns. */
+    public static ApplierPool of(List<Applier> all, Map<String, Integer> staticGroups) {
+        return new ApplierPool(all, staticGroups);
     }
 
-    /** Where the entries of a group go. Those that are created have consecutive numbers. */
+    /** Returns the inbox of a group's applier. Groups created at run time have consecutive ids. */
     public Mailbox<ApplyTask> tasks(int group) {
+        int service = Arrays.binarySearch(serviceGroups, group);
+        if (service >= 0) {
+            return forServices.get(service % forServices.size()).tasks();
+        }
         int place = group < 0
-                ? staticGroups.length + Math.floorMod(group & Integer.MAX_VALUE, all.size())
-                : Math.max(0, Arrays.binarySearch(staticGroups, group));
-        return all.get(place % all.size()).tasks();
+                ? applicationGroups.length + Math.floorMod(group & Integer.MAX_VALUE, forApplication.size())
+                : Math.max(0, Arrays.binarySearch(applicationGroups, group));
+        return forApplication.get(place % forApplication.size()).tasks();
     }
 }

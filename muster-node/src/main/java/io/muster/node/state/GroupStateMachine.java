@@ -13,6 +13,8 @@ import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NoticeHub;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -25,6 +27,7 @@ import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final String group;
     private final CommandHandler handler;
+    private final NoticeHub notices;
+    // The notices of the current turn; applier only.
+    private final List<NoticeHub.Notice> published = new ArrayList<>();
     // another one after a snapshot was restored
     private ReplicatedState state;
     // what a snapshot of the state would stand for; applier only
@@ -64,6 +70,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     public record Digest(long index, long value) {}
 
     public GroupStateMachine(String group, CommandHandler handler) {
+        this(group, handler, new NoticeHub(group, NodeEnvironment.REAL));
+    }
+
+    public GroupStateMachine(String group, CommandHandler handler, NoticeHub notices) {
+        this.notices = notices;
         this.group = group;
         this.handler = handler;
         this.state = new ReplicatedState(group, handler);
@@ -117,6 +128,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     // Batches differ between replicas, so no command may see an interrupt left by another.
                     Thread.interrupted();
                     last = entry.id();
+                    collectNotices();
                     members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
                     if (detector != null) {
                         detector.onApplied(entry, state.resultHash(), state.lastCommand(), state.logMillis());
@@ -130,8 +142,22 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 lock.writeLock().unlock();
                 section.leave();
             }
+            notices.applied(applied, published);
+            published.clear();
         }
         return results;
+    }
+
+    private void collectNotices() {
+        List<Object> ofEntry = state.notices();
+        for (int i = 0; i < ofEntry.size(); i++) {
+            published.add(new NoticeHub.Notice(last.index(), ofEntry.get(i)));
+        }
+    }
+
+    /** Returns the subscriptions to this state's notices. */
+    public NoticeHub notices() {
+        return notices;
     }
 
     private void publish() {
@@ -207,6 +233,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             lock.writeLock().unlock();
             section.leave();
         }
+        notices.reset(applied);
     }
 
     /** A newer build may have written it: then this one stops there, as at a command that it does not know. */
@@ -357,5 +384,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             lock.writeLock().unlock();
             section.leave();
         }
+        notices.reset(applied);
     }
 }

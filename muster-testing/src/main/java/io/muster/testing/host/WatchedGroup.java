@@ -6,6 +6,7 @@ import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Consistency;
 import io.muster.Group;
+import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
@@ -149,6 +150,11 @@ final class WatchedGroup implements Group {
     public CompletableFuture<Long> whenApplied(long index, Duration timeout) {
         check(owner);
         return group.whenApplied(index, timeout);
+    }
+
+    @Override
+    public AutoCloseable subscribe(Subscriber subscriber) {
+        return group.subscribe(subscriber);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
+import io.muster.Host;
 import io.muster.spi.RunningNode;
 import io.muster.testing.sim.SimNode;
 import java.time.Duration;
@@ -74,6 +75,11 @@ final class WatchedNode implements RunningNode {
     public Conditions when(String group) {
         WatchedGroup.check(owner);
         return node.when(group);
+    }
+
+    @Override
+    public Host host() {
+        return node.host();
     }
 
     @Override

@@ -95,5 +95,10 @@ public final class DeterministicSources {
         public UUID nextUuid() {
             return now().nextUuid();
         }
+
+        @Override
+        public void publish(Object notice) {
+            now().publish(notice);
+        }
     }
 }

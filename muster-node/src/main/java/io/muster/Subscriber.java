@@ -1,0 +1,26 @@
+package io.muster;
+
+/**
+ * Receives the notices that commands {@linkplain ApplyContext#publish publish} on this replica.
+ *
+ * <p>Calls arrive in log order, one at a time, off the applier and without the group's lock. A subscriber may read and
+ * write the group. While it runs, only its own later notices wait. Exceptions from it are logged.
+ */
+public interface Subscriber {
+    /**
+     * Receives one notice. The local state includes its entry, and possibly later ones.
+     *
+     * @param index the log index of the command that published it
+     * @param notice the published object, which all subscribers share
+     */
+    void notice(long index, Object notice);
+
+    /**
+     * Reports that notices up to an index may have been missed, so the subscriber should read the state instead. This
+     * is always the first call. It is repeated after a snapshot was loaded, and when 10,000 notices were waiting for
+     * this subscriber. Every notice of a later entry follows, until the next reset.
+     *
+     * @param index a log index that the local state includes
+     */
+    void reset(long index);
+}

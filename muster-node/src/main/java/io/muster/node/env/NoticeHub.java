@@ -1,0 +1,188 @@
+package io.muster.node.env;
+
+import io.muster.Subscriber;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the notices of one group to its subscribers.
+ *
+ * <p>The applier hands over one batch for each turn. Each subscriber has its own bounded queue, and a thread only while
+ * that queue is not empty. Thread-safe.
+ */
+public final class NoticeHub {
+    /** A subscriber for which this many notices wait is reset by the next batch. */
+    static final int WAITING_MAX = 10_000;
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    private final String group;
+    private final NodeEnvironment environment;
+    private final ReentrantLock lock = new ReentrantLock();
+    // Replaced on change, so that the applier can start deliveries after it has released the lock.
+    private List<Subscription> subscriptions = List.of();
+    private long applied;
+
+    /** A published object and the log index of its command. */
+    public record Notice(long index, Object value) {}
+
+    /** The notices up to an index, or a reset at that index if there are none. */
+    private record Batch(long index, List<Notice> notices) {
+        int weight() {
+            return Math.max(1, notices.size());
+        }
+    }
+
+    public NoticeHub(String group, NodeEnvironment environment) {
+        this.group = group;
+        this.environment = environment;
+    }
+
+    /** Adds a subscriber, which runs with the caller's context class loader. */
+    public AutoCloseable subscribe(Subscriber subscriber) {
+        Subscription added = new Subscription(Objects.requireNonNull(subscriber, "subscriber"));
+        lock.lock();
+        try {
+            List<Subscription> all = new ArrayList<>(subscriptions);
+            all.add(added);
+            subscriptions = all;
+            added.add(new Batch(applied, List.of()));
+        } finally {
+            lock.unlock();
+        }
+        added.start();
+        return added;
+    }
+
+    /**
+     * Reports applied entries. Applier only.
+     *
+     * @param index the last applied index
+     * @param notices what the entries since the previous report have published; copied
+     */
+    public void applied(long index, List<Notice> notices) {
+        hand(index, notices, false);
+    }
+
+    /** Reports that the state was replaced by the one at an index. Applier only. */
+    public void reset(long index) {
+        hand(index, List.of(), true);
+    }
+
+    private void hand(long index, List<Notice> notices, boolean reset) {
+        List<Subscription> all;
+        lock.lock();
+        try {
+            applied = index;
+            all = subscriptions;
+            if (all.isEmpty() || (notices.isEmpty() && !reset)) {
+                return;
+            }
+            Batch batch = new Batch(index, List.copyOf(notices));
+            all.forEach(each -> each.add(batch));
+        } finally {
+            lock.unlock();
+        }
+        all.forEach(Subscription::start);
+    }
+
+    /** The queue of one subscriber, guarded by the hub's lock. */
+    private final class Subscription implements AutoCloseable {
+        private final Subscriber subscriber;
+        private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+        private final ArrayDeque<Batch> queue = new ArrayDeque<>();
+        private int waiting;
+        private boolean delivering;
+        private volatile boolean closed;
+
+        Subscription(Subscriber subscriber) {
+            this.subscriber = subscriber;
+        }
+
+        void add(Batch batch) {
+            Batch next = batch;
+            if (waiting >= WAITING_MAX) {
+                queue.clear();
+                waiting = 0;
+                next = new Batch(batch.index, List.of());
+            }
+            queue.addLast(next);
+            waiting += next.weight();
+        }
+
+        void start() {
+            lock.lock();
+            try {
+                if (delivering || queue.isEmpty()) {
+                    return;
+                }
+                delivering = true;
+            } finally {
+                lock.unlock();
+            }
+            environment.runBlocking("muster-notices", this::deliverAll);
+        }
+
+        private @Nullable Batch take() {
+            lock.lock();
+            try {
+                Batch next = queue.pollFirst();
+                delivering = next != null;
+                waiting -= next == null ? 0 : next.weight();
+                return next;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void deliverAll() {
+            Thread.currentThread().setContextClassLoader(classLoader);
+            for (Batch batch = take(); batch != null; batch = take()) {
+                if (batch.notices.isEmpty()) {
+                    deliver(batch.index, null);
+                }
+                for (Notice notice : batch.notices) {
+                    deliver(notice.index, notice.value);
+                }
+            }
+        }
+
+        private void deliver(long index, @Nullable Object notice) {
+            if (closed) {
+                return;
+            }
+            try {
+                if (notice == null) {
+                    subscriber.reset(index);
+                } else {
+                    subscriber.notice(index, notice);
+                }
+            } catch (Throwable e) {
+                environment.rethrowIfFatal(e);
+                LOG.log(Level.WARNING, () -> "a subscriber of group " + group + " failed at index " + index, e);
+            }
+            // The next call must not inherit an interrupt.
+            Thread.interrupted();
+        }
+
+        @Override
+        public void close() {
+            lock.lock();
+            try {
+                closed = true;
+                queue.clear();
+                waiting = 0;
+                subscriptions =
+                        subscriptions.stream().filter(each -> each != this).toList();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}
