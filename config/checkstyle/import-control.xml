@@ -118,6 +118,10 @@
       <allow pkg="io.muster.node.(env|call)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="request">
+      <allow pkg="io.muster.node.(env|peer|call|request)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="storage">
       <allow pkg="io.muster.node.(env|peer|call|storage)" regex="true"/>
       <disallow pkg="io.muster.node"/>
@@ -143,7 +147,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="loop">
-      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|divergence|state|membership|write|loop)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|request|storage|snapshots|divergence|state|membership|write|loop)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="client">

@@ -241,6 +241,11 @@ public final class MusterNode implements AutoCloseable {
         return running.administration();
     }
 
+    /** {@return the interface for requests to other members, outside the log} */
+    public Requests requests() {
+        return running.requests();
+    }
+
     /**
      * Registers a listener for the events of all groups. Events are delivered in order, outside the event loop. The
      * first listener also receives up to 1024 events that occurred since startup.

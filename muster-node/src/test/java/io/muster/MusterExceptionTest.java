@@ -56,6 +56,7 @@ class MusterExceptionTest {
                 new StorageException(StorageException.Reason.CORRUPT, Outcome.UNKNOWN, "/data/1.log", null),
                 new MembershipException(MembershipException.Reason.PENDING, "one change at a time"),
                 new GroupException(GroupException.Reason.GONE, "tenant-7", "it was deleted", ID),
+                new RequestException(RequestException.Reason.UNREACHABLE, "n2 is not connected"),
                 new ApplyHaltedException(42, "OutOfMemoryError", ID),
                 new DeploymentRejectedException(List.of("MUSTER-1502 muster.node.port: '-1' is out of range")));
     }

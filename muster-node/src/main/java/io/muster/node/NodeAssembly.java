@@ -4,9 +4,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.StorageException;
-import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
-import io.muster.discovery.Discovery;
 import io.muster.log.LogStore;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
@@ -39,6 +37,8 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.request.NodeRequests;
+import io.muster.node.request.RequestRouter;
 import io.muster.node.snapshots.SnapshotEvents;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.state.Applier;
@@ -57,13 +57,8 @@ import io.muster.node.storage.OrphanedGroups;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
-import io.muster.transport.CannotListenException;
 import io.muster.transport.HandshakePolicy;
-import io.muster.transport.LinkBounds;
-import io.muster.transport.LinkTiming;
-import io.muster.transport.LocalNode;
 import io.muster.transport.Transport;
-import io.muster.transport.TransportConfig;
 import io.muster.wire.ClusterId;
 import io.muster.wire.HandshakeInfo;
 import java.lang.System.Logger;
@@ -94,16 +89,17 @@ public final class NodeAssembly {
     private final Map<String, CommandHandler> handlers;
     private final Map<String, Supplier<CommandHandler>> kinds;
     private final @Nullable GroupCatalog catalog;
-    private final long schema;
     private final NodeEnvironment environment;
     private final Storage kept;
     private final @Nullable ClassLoader classLoader;
     private final RandomGenerator random;
     private final NodeHealth health = new NodeHealth();
     private final NodeMetrics metrics = new NodeMetrics();
+    private final NodeRequests requests = new NodeRequests();
     private final EventHub events;
     private final CallLimiter admission;
     private final TickClock clock;
+    private final NodeNetwork network;
     private final Host host;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
 
@@ -127,10 +123,10 @@ public final class NodeAssembly {
         if (catalog != null) {
             this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalog));
         }
-        this.schema = schema;
         this.environment = environment;
         this.kept = kept;
         this.random = environment.random();
+        this.network = new NodeNetwork(config, schema, environment, random);
         this.events = new EventHub(environment);
         this.classLoader = Thread.currentThread().getContextClassLoader();
         this.host = new NodeHost(environment, classLoader, () -> LockedSection.forbid("a wait"));
@@ -146,6 +142,10 @@ public final class NodeAssembly {
 
     Host host() {
         return host;
+    }
+
+    NodeRequests requests() {
+        return requests;
     }
 
     EventHub events() {
@@ -183,7 +183,8 @@ public final class NodeAssembly {
         if (!allNamed && !cluster.known()) {
             requirePeerToJoin();
             BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
-            return waiting(door, transport -> new ClusterFormation(config, transport, door, discovery(transport)));
+            return waiting(
+                    door, transport -> new ClusterFormation(config, transport, door, network.discovery(transport)));
         }
         try {
             return form(NodeStorage.Origin.founding(namedVoters(), config.node().clusterName()), node -> {});
@@ -194,7 +195,8 @@ public final class NodeAssembly {
             }
             return waiting(
                     new BootstrapHandshake(false, environment),
-                    transport -> new AutoRepair(config, damage, data, cluster, transport, discovery(transport)));
+                    transport ->
+                            new AutoRepair(config, damage, data, cluster, transport, network.discovery(transport)));
         }
     }
 
@@ -207,7 +209,7 @@ public final class NodeAssembly {
     }
 
     private RunningNode waiting(HandshakePolicy door, Function<Transport, StartupPhase> beginning) {
-        Transport transport = open(ClusterId.UNKNOWN, List.of(), door, 0);
+        Transport transport = network.open(ClusterId.UNKNOWN, List.of(), door, 0);
         return new StartingNode(this, transport, beginning.apply(transport)).begin();
     }
 
@@ -253,7 +255,7 @@ public final class NodeAssembly {
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
             List<ClusterId> givenUp = ForcedRecovery.givenUp(storage.identity());
-            Transport transport = open(
+            Transport transport = network.open(
                     storage.cluster(), givenUp, peerAdmission, metadata.now().life());
             try {
                 return wire(storage, ids, transport, peerAdmission, metadata, first);
@@ -295,50 +297,6 @@ public final class NodeAssembly {
         return InitialVoters.of(ids);
     }
 
-    /** With the number of the process as it stands in the diary, 0 if it does not. */
-    private Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life) {
-        MusterConfig.Node node = config.node();
-        long incarnation = life == 0 ? random.nextLong() | 1 : life;
-        LocalNode self = new LocalNode(node.id(), cluster, givenUp, node.clusterName(), incarnation, schema);
-        MusterConfig.Limits limits = config.limits();
-        LinkBounds bounds = new LinkBounds(
-                limits.frameSize(),
-                entryBytes(),
-                LinkBounds.DEFAULT.outboxBytes(),
-                limits.connections(),
-                LinkBounds.DEFAULT.greeting(),
-                LinkBounds.DEFAULT.greetingPerAddress());
-        LinkTiming timing = LinkTiming.of(
-                config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
-        try {
-            return environment.transport(new TransportConfig(node.host(), node.port(), self, timing, bounds, door));
-        } catch (CannotListenException e) {
-            DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
-            said.initCause(e);
-            throw said;
-        }
-    }
-
-    /** Where more addresses come from, null if from nowhere. */
-    @Nullable
-    Discovery discovery(Transport transport) {
-        MusterConfig.Peers peers = config.peers();
-        String name = peers.discoveryDns();
-        Path file = peers.discoveryFile();
-        int port = config.node().port();
-        if (file != null) {
-            return Discovery.inFile(file, peers.pollInterval(), transport::wakeup);
-        }
-        // on a port that the system chose nobody else is to be found
-        return name == null || port == 0
-                ? null
-                : Discovery.byName(name, port, peers.pollInterval(), environment.resolver(), transport::wakeup);
-    }
-
-    private int entryBytes() {
-        return config.limits().commandSize() + Envelope.OVERHEAD_MAX;
-    }
-
     private RunningNode wire(
             NodeStorage storage,
             Map<String, Integer> ids,
@@ -351,9 +309,10 @@ public final class NodeAssembly {
                 new AddressBook(knownMembers, config, metadata.now().joins());
         NodeContext context =
                 new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, metrics);
-        NodeSupervisor life =
-                new NodeSupervisor(context, transport, addresses, discovery(transport), health, admission, events);
+        NodeSupervisor life = new NodeSupervisor(
+                context, transport, addresses, network.discovery(transport), health, admission, events);
         NodeLoop loop = new NodeLoop(transport, clock, life, config.limits().queue());
+        loop.route(router(context, loop, metadata));
         NodeThreads threads = threads(life, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
         GroupFactory maker = new GroupFactory(
@@ -390,10 +349,21 @@ public final class NodeAssembly {
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
         life.begin(parts, keeper(maker, table, storage));
         RunningNode node = new NodeRuntime(
-                parts, loop.requests(), new MetricsCollector(parts, transport, context.failureDetector()), host);
+                parts,
+                loop.requests(),
+                requests,
+                new MetricsCollector(parts, transport, context.failureDetector()),
+                host);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;
+    }
+
+    private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {
+        RequestRouter router = new RequestRouter(
+                context, requests, environment, loop.bell(), metadata.now().life());
+        requests.connect(router);
+        return router;
     }
 
     private void launch(NodeThreads threads, KnownMembers knownMembers, NodeStorage storage) {

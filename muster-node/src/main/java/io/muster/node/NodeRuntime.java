@@ -6,6 +6,7 @@ import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.Host;
+import io.muster.Requests;
 import io.muster.duty.Mailbox;
 import io.muster.duty.Worker;
 import io.muster.node.call.Request;
@@ -43,13 +44,15 @@ final class NodeRuntime implements RunningNode {
 
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
+    private final Requests requests;
     private final MetricsCollector metrics;
     private final NodeHealth health;
     private final Host host;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, MetricsCollector metrics, Host host) {
+    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, Requests requests, MetricsCollector metrics, Host host) {
+        this.requests = requests;
         this.host = host;
         this.parts = parts;
         this.metrics = metrics;
@@ -124,6 +127,11 @@ final class NodeRuntime implements RunningNode {
     @Override
     public Administration administration() {
         return administration;
+    }
+
+    @Override
+    public Requests requests() {
+        return requests;
     }
 
     @Override

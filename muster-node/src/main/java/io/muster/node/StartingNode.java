@@ -11,6 +11,7 @@ import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.duty.Duty;
@@ -202,6 +203,11 @@ final class StartingNode implements RunningNode {
             throw notReady(null);
         }
         return node.administration();
+    }
+
+    @Override
+    public Requests requests() {
+        return assembly.requests();
     }
 
     @Override

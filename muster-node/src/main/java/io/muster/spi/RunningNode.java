@@ -6,6 +6,7 @@ import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.Host;
+import io.muster.Requests;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -82,6 +83,11 @@ public interface RunningNode extends AutoCloseable {
 
     /** {@return the interface for changing members, leaders and groups} */
     Administration administration();
+
+    /** {@return the interface for requests between nodes} */
+    default Requests requests() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support requests between nodes");
+    }
 
     /**
      * Registers a listener for future events, which are delivered in order, outside the event loop.

@@ -5,7 +5,8 @@ import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 
 /** A node-to-node message other than a Raft message: a forwarded write, its reply, or part of a snapshot transfer. */
-public sealed interface Call {
+public sealed interface Call
+        permits Call.Propose, Call.Reply, Call.SnapshotAsk, Call.SnapshotHeld, Call.SnapshotPiece, DirectCall {
     /**
      * Group that the call concerns.
      *

@@ -16,6 +16,9 @@ final class CallFrames {
             case Call.SnapshotAsk ask -> FrameKind.SNAPSHOT_ASK;
             case Call.SnapshotPiece piece -> FrameKind.SNAPSHOT_PIECE;
             case Call.SnapshotHeld held -> FrameKind.SNAPSHOT_HELD;
+            case DirectCall.Request request -> FrameKind.REQUEST;
+            case DirectCall.Response response -> FrameKind.RESPONSE;
+            case DirectCall.Clock clock -> FrameKind.CLOCK;
         };
     }
 
@@ -26,6 +29,9 @@ final class CallFrames {
             case Call.SnapshotAsk ask -> Payload.EMPTY;
             case Call.SnapshotPiece piece -> piece.payload();
             case Call.SnapshotHeld held -> held.mark().members();
+            case DirectCall.Request request -> request.payload();
+            case DirectCall.Response response -> response.payload();
+            case DirectCall.Clock clock -> Payload.EMPTY;
         };
     }
 
@@ -65,6 +71,15 @@ final class CallFrames {
                 FixedPack.u64(target, held.mark().last().index());
                 FixedPack.u64(target, held.mark().last().term());
             }
+            case DirectCall.Request request -> {
+                FixedPack.u32(target, request.timeoutMillis());
+                FixedPack.u8(target, request.topicBytes());
+            }
+            case DirectCall.Response response -> FixedPack.u8(target, response.status());
+            case DirectCall.Clock clock -> {
+                FixedPack.flag(target, clock.response());
+                FixedPack.u64(target, clock.millis());
+            }
         }
         if (kind.body() == FrameKind.Body.NONE) {
             FixedPack.seal(target, start);
@@ -85,6 +100,9 @@ final class CallFrames {
                     case SNAPSHOT_ASK -> ask(frame, group, token);
                     case SNAPSHOT_PIECE -> piece(frame, group, token);
                     case SNAPSHOT_HELD -> held(frame, group, token, limits);
+                    case REQUEST -> request(frame, token);
+                    case RESPONSE -> response(frame, token);
+                    case CLOCK -> new DirectCall.Clock(token, FixedPack.flag(frame), FixedPack.number(frame));
                     case HELLO,
                             HELLO_OK,
                             GOODBYE,
@@ -109,6 +127,7 @@ final class CallFrames {
                             SNAPSHOT_OFFER ->
                         throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
                 };
+        FrameCodec.checkValue(call.group() == group, "direct calls must not have a group");
         frame.position(frame.limit());
         return call;
     }
@@ -126,6 +145,22 @@ final class CallFrames {
         long index = FixedPack.number(frame);
         FrameCodec.checkValue(outcome <= Call.Reply.UNKNOWN, "unknown outcome");
         return new Call.Reply(group, token, outcome, index, FrameCodec.body(frame, limits.frameBytes()));
+    }
+
+    private static Call request(ByteBuffer frame, long token) {
+        int timeoutMillis = FixedPack.u32(frame);
+        int topicBytes = FixedPack.u8(frame);
+        Payload payload = FrameCodec.body(frame, DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX);
+        FrameCodec.checkValue(
+                DirectCall.Request.isValid(timeoutMillis, topicBytes, payload.size()),
+                "invalid timeout, topic or body");
+        return new DirectCall.Request(token, timeoutMillis, topicBytes, payload);
+    }
+
+    private static Call response(ByteBuffer frame, long token) {
+        int status = FixedPack.u8(frame);
+        FrameCodec.checkValue(status <= DirectCall.Response.FAILED, "unknown status");
+        return new DirectCall.Response(token, status, FrameCodec.body(frame, DirectCall.BODY_BYTES_MAX));
     }
 
     private static Call ask(ByteBuffer frame, int group, long token) {

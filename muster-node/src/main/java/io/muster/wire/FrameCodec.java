@@ -213,6 +213,8 @@ public final class FrameCodec {
                 switch (kind) {
                     case GOODBYE -> LinkFrames.GOODBYE_TEXT_MAX;
                     case PROPOSE -> limits.entryBytes();
+                    case REQUEST -> DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX;
+                    case RESPONSE -> DirectCall.BODY_BYTES_MAX;
                     case SNAPSHOT_PIECE -> Math.min(limits.frameBytes(), Call.SnapshotPiece.BYTES_MAX);
                     case HELLO,
                             HELLO_OK,
@@ -236,6 +238,7 @@ public final class FrameCodec {
                             TIMEOUT_NOW,
                             SNAPSHOT_OFFER,
                             SNAPSHOT_HELD,
+                            CLOCK,
                             REPLY,
                             SNAPSHOT_ASK -> limits.frameBytes();
                 };

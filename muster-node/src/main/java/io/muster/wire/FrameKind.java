@@ -60,7 +60,13 @@ public enum FrameKind {
     /** Request, last index, last term; the members follow. */
     SNAPSHOT_OFFER(0x52, Family.MESSAGE, Body.BYTES, 8, 8, 8),
     /** Token, last index, last term; the members follow. */
-    SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8);
+    SNAPSHOT_HELD(0x53, Family.CALL, Body.BYTES, 8, 8, 8),
+    /** Token, timeout, length of the topic; topic and body follow. Only for a peer that announced requests. */
+    REQUEST(0x70, Family.CALL, Body.BYTES, 8, 4, 1),
+    /** Token, status; the result or a text follows. */
+    RESPONSE(0x71, Family.CALL, Body.BYTES, 8, 1),
+    /** Token, whether it is a response, time of day. Only for a peer that announced its clock. */
+    CLOCK(0x72, Family.CALL, Body.NONE, 8, 1, 8);
 
     /** The layer that handles a frame kind, which determines where it is allowed. */
     public enum Family {

@@ -26,6 +26,8 @@ import java.util.Set;
  *     that has met one can tell whether the data is still the same
  * @param commands the numbers of the commands that its build can apply (see
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
+ * @param requests whether it accepts {@link DirectCall.Request}
+ * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  */
 public record HandshakeInfo(
         long data,
@@ -41,7 +43,9 @@ public record HandshakeInfo(
         long yourData,
         List<String> labels,
         List<Long> lives,
-        Set<Integer> commands) {
+        Set<Integer> commands,
+        boolean requests,
+        long clockMillis) {
     /** Most commands that a node tells of: so many fit into a handshake beside all else, but for {@link #members}. */
     public static final int COMMANDS_MAX = 350;
 
@@ -127,7 +131,7 @@ public record HandshakeInfo(
 
     /** What a node says that has nothing to say. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
-            0, 0, "", 1, Wish.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of());
+            0, 0, "", 1, Wish.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
 
     /** Copies the lists; checks what strangers say. */
     public HandshakeInfo {
@@ -136,7 +140,12 @@ public record HandshakeInfo(
         lives = List.copyOf(lives);
         commands = Set.copyOf(commands);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
-        if (starts < 0 || leads < 0 || namedAt < 0 || voters < 0 || chars > MEMBERS_CHARS_MAX + Hello.NAME_MAX) {
+        if (starts < 0
+                || leads < 0
+                || namedAt < 0
+                || clockMillis < 0
+                || voters < 0
+                || chars > MEMBERS_CHARS_MAX + Hello.NAME_MAX) {
             throw new IllegalArgumentException("handshake with " + starts + " starts and " + chars + " characters");
         }
         if (labels.stream().mapToInt(String::length).sum() > LABELS_CHARS_MAX) {

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * 0      4  5     7      12
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, data, starts, at, leads, wish, knows, members,
- *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each)}
+ *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
+ *                                requests, clock}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -89,6 +90,8 @@ public final class HelloCodec {
         return (passport.namedAt() > 0 ? 1 : 0)
                 + (passport.voters() > 0 ? 1 : 0)
                 + (passport.witness() ? 1 : 0)
+                + (passport.requests() ? 1 : 0)
+                + (passport.clockMillis() > 0 ? 1 : 0)
                 + (passport.yourData() != 0 ? 1 : 0)
                 + (passport.labels().isEmpty() ? 0 : 1)
                 + (passport.lives().isEmpty() ? 0 : 1)
@@ -130,6 +133,12 @@ public final class HelloCodec {
             passport.commands().stream().sorted().forEach(numbers::putInt);
             packer.string("commands");
             packer.binary(numbers.array());
+        }
+        if (passport.requests()) {
+            put(packer, "requests", 1);
+        }
+        if (passport.clockMillis() > 0) {
+            put(packer, "clock", passport.clockMillis());
         }
     }
 
@@ -193,8 +202,17 @@ public final class HelloCodec {
             switch (key) {
                 case "min", "max", "key", "inc", "lane", "maxFrame", "maxEntry", "beat", "election", "schema" ->
                     fields.put(key, in.integer());
-                case "data", "starts", "leads", "wish", "named", "knows", "voters", "witness", "yours" ->
-                    fields.put(key, in.integer());
+                case "data",
+                        "starts",
+                        "leads",
+                        "wish",
+                        "named",
+                        "knows",
+                        "voters",
+                        "witness",
+                        "yours",
+                        "requests",
+                        "clock" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
                 case "name", "node", "to", "at" -> fields.put(key, in.string());
@@ -267,7 +285,9 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("yours", 0L),
                 (List<String>) fields.getOrDefault("labels", List.of()),
                 (List<Long>) fields.getOrDefault("lives", List.of()),
-                (Set<Integer>) fields.getOrDefault("commands", Set.of()));
+                (Set<Integer>) fields.getOrDefault("commands", Set.of()),
+                (long) fields.getOrDefault("requests", 0L) != 0,
+                (long) fields.getOrDefault("clock", 0L));
     }
 
     private static Object needed(Map<String, Object> fields, String key) {

@@ -161,7 +161,10 @@ final class MessageFrames {
                             REPLY,
                             SNAPSHOT_ASK,
                             SNAPSHOT_PIECE,
-                            SNAPSHOT_HELD ->
+                            SNAPSHOT_HELD,
+                            REQUEST,
+                            RESPONSE,
+                            CLOCK ->
                         throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a message");
                 };
         frame.position(frame.limit());

@@ -117,7 +117,9 @@ class HostileBytesTest {
                 Long.MIN_VALUE,
                 Collections.nCopies(64, "12345678"),
                 Collections.nCopies(31, Long.MIN_VALUE),
-                IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()));
+                IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
+                false,
+                0);
         Hello hello = greeting.hello().with(passport);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }

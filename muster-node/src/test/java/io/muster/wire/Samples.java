@@ -91,6 +91,9 @@ public final class Samples {
         all.put("snapshot-held", new Call.SnapshotHeld(1, 8, new SnapshotMark(last, MEMBERS)));
         all.put("snapshot-piece", new Call.SnapshotPiece(1, 7, true, 1_048_580, 0x89ABCDEF, 1 << 20, text("rest")));
         all.put("snapshot-gone", Call.SnapshotPiece.gone(new Call.SnapshotAsk(1, 7, last, 0, 1)));
+        all.put("request", DirectCall.Request.of(-9, 5000, "orders", new byte[] {1, 2}));
+        all.put("response", new DirectCall.Response(-9, DirectCall.Response.OK, text("5")));
+        all.put("clock", new DirectCall.Clock(-77, true, 1_800_000_000_000L));
         return all;
     }
 
@@ -125,18 +128,35 @@ public final class Samples {
                 "hello-passport",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any)));
+                        new HandshakeInfo(
+                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, false, 0)));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any)));
+                        new HandshakeInfo(
+                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, false, 0)));
         all.put(
                 "hello-voter",
                 hello(
                         FrameKind.HELLO_OK,
                         new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any)));
+                                9,
+                                4,
+                                "h1:9993",
+                                2,
+                                none,
+                                0,
+                                true,
+                                List.of("h2:1"),
+                                3,
+                                false,
+                                0,
+                                no,
+                                first,
+                                any,
+                                false,
+                                0)));
         all.putAll(hellosOfLaterVersions());
         return all;
     }
@@ -147,6 +167,27 @@ public final class Samples {
         all.put("hello-labelled", hello(0, List.of("zone-a", "gpu"), List.of(), Set.of()));
         all.put("hello-again", hello(0, List.of(), List.of(-3L, 1L << 40, 5L), Set.of()));
         all.put("hello-commands", hello(0, List.of(), List.of(), Set.of(-1, 1 << 30, 7)));
+        all.put(
+                "hello-direct",
+                hello(
+                        FrameKind.HELLO,
+                        new HandshakeInfo(
+                                9,
+                                4,
+                                "h1:9993",
+                                1,
+                                HandshakeInfo.Wish.NOTHING,
+                                0,
+                                false,
+                                List.of(),
+                                0,
+                                false,
+                                0,
+                                List.of(),
+                                List.of(),
+                                Set.of(),
+                                true,
+                                1_800_000_000_000L)));
         return all;
     }
 
@@ -155,7 +196,8 @@ public final class Samples {
         return hello(
                 FrameKind.HELLO,
                 new HandshakeInfo(
-                        9, 4, "h1:9993", 1, none, 0, false, List.of(), 0, false, yourData, labels, lives, commands));
+                        9, 4, "h1:9993", 1, none, 0, false, List.of(), 0, false, yourData, labels, lives, commands,
+                        false, 0));
     }
 
     private static byte[] hello(FrameKind kind, HandshakeInfo passport) {

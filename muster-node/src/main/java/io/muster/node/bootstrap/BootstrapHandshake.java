@@ -39,7 +39,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         HandshakeInfo.Wish wish = founds ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
         int voters = founds ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, List.of(), List.of(), Set.of());
+                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, List.of(), List.of(), Set.of(), false, 0);
     }
 
     /** So many founders are known by now, this node included. */

@@ -37,6 +37,7 @@ import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
 import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -333,6 +334,7 @@ public final class GroupDriver {
             }
             case Call.SnapshotPiece piece -> outlets.pieces().offer(new SnapshotTask.Arrived(peer, piece));
             case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
+            case DirectCall direct -> throw new IllegalArgumentException("a direct call belongs to no group");
         }
     }
 

@@ -11,6 +11,7 @@ import io.muster.node.call.ReadCall;
 import io.muster.node.call.Request;
 import io.muster.node.call.WriteCall;
 import io.muster.node.env.TickClock;
+import io.muster.node.request.RequestRouter;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.state.ApplierPool;
@@ -23,6 +24,7 @@ import io.muster.transport.DisconnectReason;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
 import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
 import io.muster.wire.Hello;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
     private ApplierPool appliers = ApplierPool.NONE;
     private Mailbox<SnapshotTask> snapshotWorker;
     private Mailbox<SnapshotTask.Arrived> pieces;
+    private @Nullable RequestRouter router;
     private long tick;
     private long now;
     private long term;
@@ -121,6 +124,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         pieces = carrier.pieces();
         log = logTasks;
         appliers = applying;
+    }
+
+    /** Connects the router of requests between nodes; before the loop starts. */
+    public void route(RequestRouter requestRouter) {
+        router = requestRouter;
     }
 
     /** Adds a group; before the loop starts, or on it. */
@@ -160,6 +168,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         arrivals();
         events.drain(onEvent);
         requests.drain(onRequest);
+        if (router != null) {
+            router.poll(nowNanos);
+        }
         long highest = groups.finish();
         if (highest > term) {
             term = highest;
@@ -219,6 +230,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
                     group.received(message);
                 }
             }
+            case Arrival.Called(long peer, DirectCall call) -> handle(peer, call);
             case Arrival.Called(long peer, Call call) -> {
                 GroupDriver group = groups.find(call.group());
                 if (group != null) {
@@ -233,7 +245,23 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
                 }
             }
             case Arrival.CallsUp(long peer) -> groups.forEach(group -> group.callsConnected(peer));
-            case Arrival.CallsDown(long peer) -> groups.forEach(group -> group.callsDisconnected(peer));
+            case Arrival.CallsDown(long peer) -> {
+                groups.forEach(group -> group.callsDisconnected(peer));
+                if (router != null) {
+                    router.onDisconnected(peer);
+                }
+            }
+        }
+    }
+
+    private void handle(long peer, DirectCall call) {
+        if (router == null) {
+            return;
+        }
+        switch (call) {
+            case DirectCall.Request request -> router.onRequest(peer, request);
+            case DirectCall.Response response -> router.onResponse(peer, response);
+            case DirectCall.Clock time -> {}
         }
     }
 
@@ -256,7 +284,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
     @Override
     public void idle(long nowNanos) {
         bell.sleep();
-        boolean nothing = events.isEmpty() && requests.isEmpty();
+        boolean nothing = events.isEmpty() && requests.isEmpty() && (router == null || router.isIdle());
         transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
         bell.awake();
     }
@@ -267,6 +295,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         events.close(event -> {});
         groups.forEach(group -> group.close(life::closing));
         requests.close(this::refuse);
+        if (router != null) {
+            router.close();
+        }
         transport.close();
     }
 

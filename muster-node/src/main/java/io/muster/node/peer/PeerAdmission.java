@@ -91,7 +91,9 @@ public final class PeerAdmission implements HandshakePolicy {
                 own.quarantined() ? 0 : loggedData(peer),
                 config.node().labels(),
                 own.lives().stream().skip(1).toList(),
-                answers ? Set.of() : peerRegistry.commands());
+                answers ? Set.of() : peerRegistry.commands(),
+                !answers,
+                0);
     }
 
     /** By which data a peer is known, before all by the log: what this node has met itself may be long ago. */

@@ -6,6 +6,7 @@ import io.muster.snapshot.SnapshotDownload.Pace;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.Snapshots;
 import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,6 +52,7 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
             case Call.SnapshotHeld held -> snapshotWorker.tasks().offer(new SnapshotTask.Held(sent.from, held));
             case Call.Propose propose -> throw new AssertionError(propose);
             case Call.Reply reply -> throw new AssertionError(reply);
+            case DirectCall direct -> throw new AssertionError(direct);
         }
     }
 

@@ -6,6 +6,7 @@ import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.Host;
+import io.muster.Requests;
 import io.muster.spi.RunningNode;
 import io.muster.testing.sim.SimNode;
 import java.time.Duration;
@@ -86,6 +87,11 @@ final class WatchedNode implements RunningNode {
     public Administration administration() {
         WatchedGroup.check(owner);
         return node.administration();
+    }
+
+    @Override
+    public Requests requests() {
+        return node.requests();
     }
 
     @Override

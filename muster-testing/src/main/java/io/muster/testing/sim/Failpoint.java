@@ -2,6 +2,7 @@ package io.muster.testing.sim;
 
 import io.muster.raft.Message;
 import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
 import java.nio.ByteBuffer;
 
 /**
@@ -192,6 +193,7 @@ public enum Failpoint {
             case Call.SnapshotAsk ask -> SEND_SNAPSHOT_ASK;
             case Call.SnapshotPiece piece -> SEND_SNAPSHOT_PIECE;
             case Call.SnapshotHeld held -> SEND_SNAPSHOT_HELD;
+            case DirectCall direct -> throw new IllegalArgumentException("a direct call has no failpoint");
         };
     }
 

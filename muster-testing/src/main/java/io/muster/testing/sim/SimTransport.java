@@ -9,6 +9,7 @@ import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
 import io.muster.wire.FrameLimits;
 import io.muster.wire.Hello;
 import java.util.ArrayDeque;
@@ -216,7 +217,9 @@ final class SimTransport implements Transport {
         if (!up[SimNetwork.BULK][to]) {
             return false;
         }
-        node.pass(Failpoint.sending(call));
+        if (!(call instanceof DirectCall)) {
+            node.pass(Failpoint.sending(call));
+        }
         if (call instanceof Call.SnapshotPiece piece && piece.found()) {
             boolean leads = node.replica(piece.group()).status().role() == Role.LEADER;
             node.count("pieces of snapshots given by " + (leads ? "leaders" : "followers"));

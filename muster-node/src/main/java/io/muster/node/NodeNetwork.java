@@ -1,0 +1,78 @@
+package io.muster.node;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.apply.Envelope;
+import io.muster.discovery.Discovery;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.transport.CannotListenException;
+import io.muster.transport.HandshakePolicy;
+import io.muster.transport.LinkBounds;
+import io.muster.transport.LinkTiming;
+import io.muster.transport.LocalNode;
+import io.muster.transport.Transport;
+import io.muster.transport.TransportConfig;
+import io.muster.wire.ClusterId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the transports and the peer discovery of a node, both while it bootstraps and when it runs. */
+final class NodeNetwork {
+    private final MusterConfig config;
+    private final long schema;
+    private final NodeEnvironment environment;
+    private final RandomGenerator random;
+
+    NodeNetwork(MusterConfig config, long schema, NodeEnvironment environment, RandomGenerator random) {
+        this.config = config;
+        this.schema = schema;
+        this.environment = environment;
+        this.random = random;
+    }
+
+    /** Opens a transport; {@code life} is the incarnation in the node metadata, or 0 if there is none. */
+    Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life) {
+        MusterConfig.Node node = config.node();
+        long incarnation = life == 0 ? random.nextLong() | 1 : life;
+        LocalNode self = new LocalNode(node.id(), cluster, givenUp, node.clusterName(), incarnation, schema);
+        MusterConfig.Limits limits = config.limits();
+        LinkBounds bounds = new LinkBounds(
+                limits.frameSize(),
+                entryBytes(),
+                LinkBounds.DEFAULT.outboxBytes(),
+                limits.connections(),
+                LinkBounds.DEFAULT.greeting(),
+                LinkBounds.DEFAULT.greetingPerAddress());
+        LinkTiming timing = LinkTiming.of(
+                config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
+        try {
+            return environment.transport(new TransportConfig(node.host(), node.port(), self, timing, bounds, door));
+        } catch (CannotListenException e) {
+            DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
+            said.initCause(e);
+            throw said;
+        }
+    }
+
+    /** Returns the source of further peer addresses, or null if none is configured. */
+    @Nullable
+    Discovery discovery(Transport transport) {
+        MusterConfig.Peers peers = config.peers();
+        String name = peers.discoveryDns();
+        Path file = peers.discoveryFile();
+        int port = config.node().port();
+        if (file != null) {
+            return Discovery.inFile(file, peers.pollInterval(), transport::wakeup);
+        }
+        // A port that the system chose says nothing about the ports of peers.
+        return name == null || port == 0
+                ? null
+                : Discovery.byName(name, port, peers.pollInterval(), environment.resolver(), transport::wakeup);
+    }
+
+    private int entryBytes() {
+        return config.limits().commandSize() + Envelope.OVERHEAD_MAX;
+    }
+}

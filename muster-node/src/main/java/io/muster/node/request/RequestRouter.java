@@ -1,0 +1,270 @@
+package io.muster.node.request;
+
+import io.muster.RequestException.Reason;
+import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
+import io.muster.node.call.CallFuture;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.Payload;
+import io.muster.wire.DirectCall;
+import io.muster.wire.DirectCall.Response;
+import io.muster.wire.FrameCodec;
+import io.muster.wire.HandshakeInfo;
+import io.muster.wire.NodeKey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests, calls the handlers of received ones, and tracks both until their response or deadline.
+ *
+ * <p>{@link #send} may be called from any thread. The other methods belong to the event loop.
+ */
+public final class RequestRouter {
+    private static final int TASKS_MAX = 1 << 20;
+    private static final int FAILURE_CHARS_MAX = 512;
+
+    private static final class Task extends Mailbox.Item {
+        final Runnable work;
+
+        Task(Runnable work) {
+            this.work = work;
+        }
+    }
+
+    /** An open request in either direction. The deadline counts from the creation of the router. */
+    private sealed interface Open {
+        long id();
+
+        long deadline();
+    }
+
+    private record Sent(
+            long id, long deadline, long peer, int bytes, String node, String topic, CallFuture<byte[]> result)
+            implements Open {}
+
+    private record Received(long id, long deadline, long peer, int bytes, long token) implements Open {}
+
+    private final NodePorts node;
+    private final NodeRequests api;
+    private final NodeEnvironment environment;
+    private final Mailbox<Task> tasks;
+    private final long origin;
+    private final AtomicLong ids;
+    private final RequestQuota outgoing = new RequestQuota();
+    private final RequestQuota incoming = new RequestQuota();
+    private final Map<Long, Sent> sent = new LinkedHashMap<>();
+    private final TreeSet<Open> deadlines =
+            new TreeSet<>(Comparator.comparingLong(Open::deadline).thenComparingLong(Open::id));
+
+    /**
+     * Creates a router.
+     *
+     * @param incarnation makes tokens unique across restarts, so that a late response matches no new request
+     */
+    public RequestRouter(
+            NodePorts node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {
+        this.node = node;
+        this.api = api;
+        this.environment = environment;
+        this.tasks = new Mailbox<>(Task.class, TASKS_MAX, loop);
+        this.origin = environment.nanoTime();
+        this.ids = new AtomicLong(incarnation ^ origin);
+    }
+
+    CompletableFuture<byte[]> send(String to, String topic, byte[] body, Duration timeout) {
+        DirectCall.Request request =
+                DirectCall.Request.of(ids.incrementAndGet(), (int) Math.max(1, timeout.toMillis()), topic, body);
+        Sent open = new Sent(
+                request.token(),
+                deadline(request),
+                NodeKey.of(to),
+                body.length,
+                to,
+                topic,
+                new CallFuture<>(environment));
+        if (!outgoing.acquire(open.peer, open.bytes)) {
+            return CompletableFuture.failedFuture(
+                    NodeRequests.failure(Reason.OVERLOADED, to, topic, RequestQuota.LIMITS));
+        }
+        if (!tasks.offer(new Task(() -> transmit(open, request)))) {
+            outgoing.release(open.peer, open.bytes);
+            return CompletableFuture.failedFuture(
+                    NodeRequests.failure(Reason.UNREACHABLE, to, topic, "this node is not running"));
+        }
+        return open.result;
+    }
+
+    private long deadline(DirectCall.Request request) {
+        return environment.nanoTime() - origin + TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
+    }
+
+    private void transmit(Sent open, DirectCall.Request request) {
+        sent.put(open.id, open);
+        deadlines.add(open);
+        int frameBytes = node.config().limits().frameSize();
+        if (tasks.isClosed()) {
+            fail(open, Reason.UNREACHABLE, "this node is not running");
+        } else if (FrameCodec.sizeOf(request) > frameBytes) {
+            fail(
+                    open,
+                    Reason.TOO_LARGE,
+                    "the body of " + open.bytes + " bytes does not fit in muster.limits.frame-size");
+        } else if (open.peer == node.self()) {
+            onRequest(open.peer, request);
+        } else if (node.peerAdmission().peerRegistry().of(open.peer) == null) {
+            fail(
+                    open,
+                    Reason.UNREACHABLE,
+                    node.nameOf(open.peer) == null ? "no member has this id" : "it is not connected");
+        } else if (!acceptsRequests(open.peer)) {
+            fail(open, Reason.NOT_SERVED, "it runs a release without requests; upgrade it");
+        } else if (!node.send(open.peer, request)) {
+            fail(open, Reason.UNREACHABLE, "it is not connected, or its connection is full");
+        }
+    }
+
+    private boolean acceptsRequests(long peer) {
+        HandshakeInfo handshake = node.peerAdmission().peerRegistry().of(peer);
+        return handshake != null && handshake.requests();
+    }
+
+    /** Passes a received request to its handler. */
+    public void onRequest(long peer, DirectCall.Request request) {
+        Function<byte[], CompletableFuture<byte[]>> handler = api.handler(request.topic());
+        int bytes = request.payload().size() - request.topicBytes();
+        if (handler == null) {
+            respond(peer, new Response(request.token(), Response.NOT_SERVED, Payload.EMPTY));
+        } else if (!incoming.acquire(peer, bytes)) {
+            respond(peer, new Response(request.token(), Response.OVERLOADED, Payload.EMPTY));
+        } else {
+            Received open = new Received(ids.incrementAndGet(), deadline(request), peer, bytes, request.token());
+            deadlines.add(open);
+            environment.run("muster-request", () -> call(handler, request.body(), open));
+        }
+    }
+
+    private void call(Function<byte[], CompletableFuture<byte[]>> handler, byte[] body, Received open) {
+        CompletableFuture<byte[]> result;
+        try {
+            result = Objects.requireNonNull(handler.apply(body), "the handler returned no future");
+        } catch (RuntimeException e) {
+            result = CompletableFuture.failedFuture(e);
+        }
+        var unused = result.whenComplete((value, thrown) -> {
+            Response response = response(open.token, value, thrown);
+            tasks.offer(new Task(() -> finish(open, response)));
+        });
+    }
+
+    private static Response response(long token, byte @Nullable [] value, @Nullable Throwable thrown) {
+        if (thrown != null) {
+            boolean wrapped = thrown instanceof CompletionException && thrown.getCause() != null;
+            return failed(token, String.valueOf(wrapped ? thrown.getCause() : thrown));
+        }
+        if (value == null) {
+            return failed(token, "the result is null");
+        }
+        return value.length > DirectCall.BODY_BYTES_MAX
+                ? failed(
+                        token,
+                        "the result has " + value.length + " bytes, at most " + DirectCall.BODY_BYTES_MAX
+                                + " are allowed")
+                : new Response(token, Response.OK, Payload.wrap(value.clone()));
+    }
+
+    private static Response failed(long token, String text) {
+        String cut = text.substring(0, Math.min(text.length(), FAILURE_CHARS_MAX));
+        return new Response(token, Response.FAILED, Payload.wrap(cut.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void finish(Received open, Response response) {
+        if (deadlines.remove(open)) {
+            incoming.release(open.peer, open.bytes);
+            if (!respond(open.peer, response)) {
+                respond(open.peer, failed(open.token, "the connection has no space for the result"));
+            }
+        }
+    }
+
+    private boolean respond(long peer, Response response) {
+        if (peer == node.self()) {
+            onResponse(peer, response);
+            return true;
+        }
+        // The sender may have restarted with an older release since its request.
+        return acceptsRequests(peer) && node.send(peer, response);
+    }
+
+    /** Completes the request that a response belongs to, if it is still open. */
+    public void onResponse(long peer, Response response) {
+        Sent open = sent.get(response.token());
+        if (open == null || open.peer != peer) {
+            return;
+        }
+        byte[] payload = response.payload().toArray();
+        switch (response.status()) {
+            case Response.OK -> {
+                remove(open);
+                open.result.settle(payload);
+            }
+            case Response.NOT_SERVED -> fail(open, Reason.NOT_SERVED, "it has no handler for this topic");
+            case Response.OVERLOADED -> fail(open, Reason.OVERLOADED, RequestQuota.LIMITS);
+            default -> fail(open, Reason.HANDLER_FAILED, new String(payload, StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Fails the open requests to a peer whose bulk lane has closed. */
+    public void onDisconnected(long peer) {
+        for (Sent open : List.copyOf(sent.values())) {
+            if (open.peer == peer) {
+                fail(open, Reason.NO_RESPONSE, "the connection was lost");
+            }
+        }
+    }
+
+    /** Runs the work of other threads, and ends the requests whose deadline has passed. */
+    public void poll(long nowNanos) {
+        tasks.drain(task -> task.work.run());
+        while (!deadlines.isEmpty() && deadlines.first().deadline() <= nowNanos - origin) {
+            switch (deadlines.removeFirst()) {
+                case Sent open -> fail(open, Reason.NO_RESPONSE, "no response within the timeout");
+                case Received open -> incoming.release(open.peer, open.bytes);
+            }
+        }
+    }
+
+    /** Returns whether no other thread has left work for {@link #poll}. */
+    public boolean isIdle() {
+        return tasks.isEmpty();
+    }
+
+    /** Fails all open and future requests. */
+    public void close() {
+        tasks.close(task -> task.work.run());
+        List.copyOf(sent.values()).forEach(open -> fail(open, Reason.NO_RESPONSE, "this node has stopped"));
+    }
+
+    private void fail(Sent open, Reason reason, String text) {
+        remove(open);
+        open.result.settleFailure(NodeRequests.failure(reason, open.node, open.topic, text));
+    }
+
+    private void remove(Sent open) {
+        sent.remove(open.id);
+        deadlines.remove(open);
+        outgoing.release(open.peer, open.bytes);
+    }
+}

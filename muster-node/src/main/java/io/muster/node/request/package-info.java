@@ -1,0 +1,9 @@
+/**
+ * Requests between nodes, outside the log. The event loop owns the open requests; handlers and callers run elsewhere.
+ *
+ * <p>This package is internal.
+ */
+@NullMarked
+package io.muster.node.request;
+
+import org.jspecify.annotations.NullMarked;

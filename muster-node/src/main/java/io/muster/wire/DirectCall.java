@@ -1,0 +1,105 @@
+package io.muster.wire;
+
+import io.muster.raft.Payload;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * A call that concerns no group. An unknown frame kind closes a connection, so a node sends these calls only to peers
+ * that announced them in their {@link HandshakeInfo}.
+ */
+public sealed interface DirectCall extends Call {
+    /** The longest topic, in bytes of UTF-8. */
+    int TOPIC_BYTES_MAX = 255;
+
+    /** The longest body of a request or response. */
+    int BODY_BYTES_MAX = 1 << 20;
+
+    @Override
+    default int group() {
+        return 0;
+    }
+
+    /**
+     * A request for the handler of a topic.
+     *
+     * @param timeoutMillis how long the sender still waits
+     * @param topicBytes the length of the topic at the start of the payload
+     * @param payload the topic, followed by the body
+     */
+    record Request(long token, int timeoutMillis, int topicBytes, Payload payload) implements DirectCall {
+        /** Checks the numbers. */
+        public Request {
+            if (!isValid(timeoutMillis, topicBytes, payload.size())) {
+                throw new IllegalArgumentException("request with timeoutMillis=" + timeoutMillis + " topicBytes="
+                        + topicBytes + " bytes=" + payload.size());
+            }
+        }
+
+        static boolean isValid(int timeoutMillis, int topicBytes, int bytes) {
+            return timeoutMillis >= 0
+                    && topicBytes >= 1
+                    && topicBytes <= Math.min(bytes, TOPIC_BYTES_MAX)
+                    && bytes - topicBytes <= BODY_BYTES_MAX;
+        }
+
+        /** Creates a request with a copy of the body. */
+        public static Request of(long token, int timeoutMillis, String topic, byte[] body) {
+            byte[] name = topic.getBytes(StandardCharsets.UTF_8);
+            byte[] both = Arrays.copyOf(name, name.length + body.length);
+            System.arraycopy(body, 0, both, name.length, body.length);
+            return new Request(token, timeoutMillis, name.length, Payload.wrap(both));
+        }
+
+        /** Returns the topic. */
+        public String topic() {
+            byte[] name = new byte[topicBytes];
+            payload.asBuffer().get(name);
+            return new String(name, StandardCharsets.UTF_8);
+        }
+
+        /** Returns a copy of the body. */
+        public byte[] body() {
+            byte[] body = new byte[payload.size() - topicBytes];
+            payload.asBuffer().get(topicBytes, body);
+            return body;
+        }
+    }
+
+    /**
+     * The response to a request.
+     *
+     * @param token copied from the request
+     * @param status one of the constants of this class
+     * @param payload the result, or the text of a failure
+     */
+    record Response(long token, int status, Payload payload) implements DirectCall {
+        /** The payload is the handler's result. */
+        public static final int OK = 0;
+
+        /** The topic has no handler. */
+        public static final int NOT_SERVED = 1;
+
+        /** Too many requests of the sender are open; the handler was not called. */
+        public static final int OVERLOADED = 2;
+
+        /** The handler was called and failed. */
+        public static final int FAILED = 3;
+
+        /** Checks the numbers. */
+        public Response {
+            if (status < OK || status > FAILED || payload.size() > BODY_BYTES_MAX) {
+                throw new IllegalArgumentException("response with status=" + status + " bytes=" + payload.size());
+            }
+        }
+    }
+
+    /**
+     * A query for a peer's time of day, or the response to it.
+     *
+     * @param token the monotonic time of the querying node, which the response returns
+     * @param response whether this is the response
+     * @param millis the sender's time of day
+     */
+    record Clock(long token, boolean response, long millis) implements DirectCall {}
+}
