@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * on, the simulation checks that all replicas compute the same results and state. If they diverge, the current call
  * fails with the name of the bean, the entry and the nodes. All Raft invariants are checked as well.
  *
- * <p>Use this class and all beans of its applications only on the test thread.
+ * <p>Use this class and all beans of its applications only on the test thread. Tasks of
+ * {@link io.muster.MusterNode#host()} may call beans too.
  */
 public final class Sim implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -293,6 +294,17 @@ public final class Sim implements AutoCloseable {
         guarded(() -> world.scheduler().runUntil(end));
     }
 
+    /**
+     * Skips virtual time, even days, in milliseconds of real time. The nodes experience it as a simultaneous
+     * {@linkplain #pause pause}: all clocks advance, but nothing runs. The sleeps and deadlines that have passed fire
+     * when time next {@linkplain #advance advances}, and the groups may elect new leaders.
+     *
+     * @param time the amount of time
+     */
+    public void jump(Duration time) {
+        guarded(() -> world.jump(micros(time)));
+    }
+
     private static long micros(Duration time) {
         return time.toNanos() / 1_000;
     }
@@ -349,11 +361,11 @@ public final class Sim implements AutoCloseable {
     /** Waits until all running nodes have applied the same log, so that their states have been compared. */
     public void converge() {
         await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
-                .allMatch(group -> converged(world.groups().indexOf(group))));
+                .allMatch(group -> converged(world, world.groups().indexOf(group))));
         check();
     }
 
-    private boolean converged(int group) {
+    static boolean converged(SimWorld world, int group) {
         List<Status> running = world.nodes().stream()
                 .filter(SimNode::running)
                 .map(node -> node.view(group))

@@ -6,7 +6,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +57,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             }
             if (state.compareAndSet(seen, outcome)) {
                 if (seen instanceof Thread waiter) {
-                    LockSupport.unpark(waiter);
+                    environment.unpark(waiter);
                 } else {
                     environment.run("muster-answer", () -> show(outcome));
                 }
@@ -160,7 +159,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
 
     private boolean ended(boolean byThis) {
         if (state.get() instanceof Thread waiter) {
-            LockSupport.unpark(waiter);
+            environment.unpark(waiter);
         }
         return byThis;
     }

@@ -89,7 +89,7 @@ public final class CallLimiter {
                     return refusal;
                 }
                 try {
-                    left = environment.await(room, left);
+                    left = environment.await(lock, room, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return refusal;

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -176,17 +177,23 @@ public interface NodeEnvironment {
         LockSupport.parkNanos(blocker, nanos);
     }
 
+    /** Ends the wait of a thread in {@link #park}. */
+    default void unpark(Thread waiter) {
+        LockSupport.unpark(waiter);
+    }
+
     /**
      * Lets the calling thread, which is no thread of a node and holds the lock of the condition, wait for a signal. May
      * return early.
      *
+     * @param lock the lock of the condition, released during the wait
      * @param condition what it waits for
      * @param nanos longest time to wait
      * @return what is left of it, 0 or less if nothing is
      * @throws InterruptedException if the thread is interrupted
      */
     @SuppressWarnings("WaitNotInLoop") // the loop is the caller's
-    default long await(Condition condition, long nanos) throws InterruptedException {
+    default long await(Lock lock, Condition condition, long nanos) throws InterruptedException {
         return condition.awaitNanos(nanos);
     }
 

@@ -36,7 +36,7 @@ final class Application {
             SeContainer container = within(
                     loader,
                     () -> SimNodeFactory.on(
-                            machine, () -> initializer(beans, loader).initialize()));
+                            machine::start, () -> initializer(beans, loader).initialize()));
             return new Application(loader, settings, container);
         } catch (RuntimeException | Error e) {
             settings.close();

@@ -3,14 +3,13 @@ package io.muster.testing.host;
 import io.muster.MusterConfig;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
+import io.muster.testing.sim.SimCrash;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimHost;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated machine and its application, which starts and stops with the simulated process. */
@@ -19,7 +18,7 @@ public final class Machine {
     private final SimWorld world;
     private final Witness witness;
     private final Beans beans;
-    private final Map<String, String> keys = new TreeMap<>();
+    private final Map<String, String> keys;
     private @Nullable Application application;
     private @Nullable WatchedNode watched;
     private int lives;
@@ -38,36 +37,7 @@ public final class Machine {
         this.node = world.node(index);
         this.witness = witness;
         this.beans = beans;
-        this.keys.put("muster.preset", "testing");
-        // disks are memory here, and a node keeps several segments
-        this.keys.put("muster.limits.command-size", "256KiB");
-        this.keys.put("muster.log.segment-size", "2MiB");
-        // above the files, which are those of production; a test may say otherwise
-        this.keys.put("muster.role", "voter");
-        this.keys.put("muster.bootstrap.expect", "");
-        this.keys.put("muster.bootstrap.join", "auto");
-        this.keys.put("muster.node.advertise", "");
-        this.keys.putAll(keys);
-        this.keys.put("muster.node.id", node.name());
-        this.keys.put("muster.node.port", "9993");
-        this.keys.put("muster.log.fsync", "group");
-        this.keys.put("muster.discovery.dns", "");
-        this.keys.put("muster.discovery.file", "");
-        this.keys.put("muster.data.dir", "/simulated/" + node.name());
-        this.keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
-        this.keys.put("muster.peers", peers(world.nodes()));
-    }
-
-    private static String peers(List<SimNode> nodes) {
-        if (nodes.size() == 1) {
-            // alone by default, and a peer list would have to name others
-            return "";
-        }
-        return String.join(
-                ",",
-                nodes.stream()
-                        .map(each -> each.name() + "=" + each.name() + ":9993")
-                        .toList());
+        this.keys = MachineKeys.of(world, node, keys);
     }
 
     /**
@@ -120,7 +90,11 @@ public final class Machine {
         Application ended = application;
         if (ended != null) {
             application = null;
-            ended.close();
+            try {
+                ended.close();
+            } catch (SimCrash crashed) {
+                // The application of a crashed node has tried to wait during its shutdown.
+            }
         }
     }
 

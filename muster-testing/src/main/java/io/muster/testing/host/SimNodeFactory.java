@@ -10,7 +10,6 @@ import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,19 +20,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNodeFactory implements NodeFactory {
     private static final int BEFORE_PRODUCTION = 100;
-    private static final ThreadLocal<@Nullable Machine> MACHINE = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Starter> MACHINE = new ThreadLocal<>();
 
     private final NodeFactory production = new RuntimeFactory();
 
     /** For the service loader. */
     public SimNodeFactory() {}
 
+    /** Starts a node on a simulated machine. */
+    interface Starter {
+        RunningNode start(MusterConfig config, Map<String, CommandHandler> groups, long schema);
+    }
+
     /** Nodes that this thread starts meanwhile run on a machine. */
-    static <T> T on(Machine machine, Callable<T> boot) throws Exception {
-        Machine outer = MACHINE.get();
+    static <T> T on(Starter machine, Supplier<T> boot) {
+        Starter outer = MACHINE.get();
         MACHINE.set(machine);
         try {
-            return boot.call();
+            return boot.get();
         } finally {
             MACHINE.set(outer);
         }
@@ -56,7 +60,7 @@ public final class SimNodeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
-        Machine machine = MACHINE.get();
+        Starter machine = MACHINE.get();
         // a simulated disk stands in for whatever the application brings: it alone can lose and tear writes by seed
         return machine == null
                 ? production.start(config, groups, kinds, schema, storage)

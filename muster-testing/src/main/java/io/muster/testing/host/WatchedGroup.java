@@ -10,6 +10,7 @@ import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
+import io.muster.testing.sim.SimHost;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,9 +51,10 @@ final class WatchedGroup implements Group {
     }
 
     static void check(Thread owner) {
-        if (Thread.currentThread() != owner) {
+        if (!SimHost.onTask() && Thread.currentThread() != owner) {
             throw new IllegalStateException("called on " + Thread.currentThread() + ", but a simulation belongs to the"
-                    + " thread of its test, " + owner + ": call beans there. To have several calls in flight at once,"
+                    + " thread of its test, " + owner
+                    + ": call beans there, or in a task of MusterNode.host(). To have several calls in flight at once,"
                     + " use writes that return a CompletionStage, and Sim.await");
         }
     }

@@ -52,4 +52,18 @@ public final class SimHost {
         }
         return started;
     }
+
+    /**
+     * Returns whether the calling thread is a task of a simulated node.
+     *
+     * @return false on the test's thread and on foreign threads
+     * @throws SimCrash if it is a task whose process has ended
+     */
+    public static boolean onTask() {
+        SimTask task = SimTask.current();
+        if (task != null) {
+            task.checkAlive();
+        }
+        return task != null;
+    }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimLogging {
     private static final ThreadLocal<@Nullable SimNode> SPEAKER = new ThreadLocal<>();
+    private static final ThreadLocal<Boolean> PRINT_NEXT = ThreadLocal.withInitial(() -> false);
     // kept here: the platform forgets the filter of a logger that nobody holds
     private static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("io.muster.node"),
@@ -35,7 +36,14 @@ final class SimLogging {
         if (speaker != null) {
             speaker.note(line.getLevel() + " " + line.getMessage());
         }
-        return speaker == null;
+        boolean printed = speaker == null || PRINT_NEXT.get();
+        PRINT_NEXT.set(false);
+        return printed;
+    }
+
+    /** Lets the next line of this thread reach the real log too. */
+    static void printNext() {
+        PRINT_NEXT.set(true);
     }
 
     /** Whose lines come next on this thread; null for real nodes. */

@@ -282,11 +282,15 @@ public final class SimNode {
 
     private void end() {
         settle();
+        SimRun ended = run;
         run = null;
         disk.unlock();
         starting = false;
         incarnation++;
         slowness.resume();
+        if (ended != null) {
+            ended.tasks().kill();
+        }
     }
 
     void settle() {
@@ -373,7 +377,13 @@ public final class SimNode {
             node.close();
             world.speaking(null);
             // its process lives on for a moment, and the last answers reach their callers
-            scheduler().runUntil(scheduler().now() + 10 * world.options().pace().handover());
+            long linger = 10 * world.options().pace().handover();
+            SimTask caller = SimTask.current();
+            if (caller == null) {
+                scheduler().runUntil(scheduler().now() + linger);
+            } else {
+                caller.park(linger);
+            }
             stopping = false;
             count("stops in order");
         }

@@ -29,7 +29,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +41,12 @@ import org.jspecify.annotations.Nullable;
 /** One incarnation of a simulated node. It provides the environment that the production node runs in. */
 final class SimRun implements NodeEnvironment, StepObserver {
     private static final int ANSWER_TURNS = 2;
+    private static final long POLL_NANOS = 1_000_000;
 
     private final SimNode node;
     private final List<SimState> states;
     private final List<SimWorker> workers = new ArrayList<>();
+    private final SimTasks tasks;
     private @Nullable SimTransport transport;
     private @Nullable SimWorker loop;
     private @Nullable RunningNode running;
@@ -48,6 +54,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
     SimRun(SimNode node, List<SimState> states) {
         this.node = node;
         this.states = states;
+        this.tasks = new SimTasks(this, node);
     }
 
     SimNode node() {
@@ -167,19 +174,61 @@ final class SimRun implements NodeEnvironment, StepObserver {
         return worker;
     }
 
+    SimTasks tasks() {
+        return tasks;
+    }
+
+    @Override
+    public Thread start(String name, Runnable task, Consumer<Throwable> onFailure) {
+        return tasks.start(name, task, onFailure);
+    }
+
+    @Override
+    public void runBlocking(String name, Runnable task) {
+        tasks.run(name, task);
+    }
+
+    @Override
+    public void rethrowIfFatal(Throwable failure) {
+        tasks.rethrowIfFatal(failure);
+    }
+
+    @Override
+    public void sleep(long nanos) throws InterruptedException {
+        tasks.sleep(nanos);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return tasks.get(future, nanos);
+    }
+
     @Override
     public void park(Object blocker, long nanos) {
-        node.scheduler().runNext(node.scheduler().now() + node.clock().micros(nanos));
-        if (!node.lives(this)) {
-            // the next life has another clock, by which this one would wait for ever
-            throw new SimCrash("a wait that outlasted this incarnation");
+        tasks.park(nanos);
+    }
+
+    @Override
+    public void unpark(Thread waiter) {
+        if (waiter instanceof SimTask task) {
+            task.wake();
         }
     }
 
     @Override
-    public long await(Condition condition, long nanos) {
-        park(condition, nanos);
-        // whoever waits looks at the clock again
+    public long await(Lock lock, Condition condition, long nanos) throws InterruptedException {
+        if (SimHost.onTask() && Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        lock.unlock();
+        try {
+            // A signal does not reach a task, so it polls.
+            park(condition, SimHost.onTask() ? Math.min(nanos, POLL_NANOS) : nanos);
+        } finally {
+            lock.lock();
+        }
+        // The caller reads the clock again.
         return nanos;
     }
 
@@ -253,6 +302,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
         for (SimWorker worker : workers) {
             worker.again();
         }
+        tasks.unpause();
     }
 
     /** The log thread, if it has work that it is not through with. */

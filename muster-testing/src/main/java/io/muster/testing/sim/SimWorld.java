@@ -240,6 +240,17 @@ public final class SimWorld {
         return nodes.get(index);
     }
 
+    /**
+     * Skips time by pausing all nodes, so that the cost does not depend on the amount.
+     *
+     * @param micros the amount of time
+     */
+    public void jump(long micros) {
+        long end = scheduler.now() + micros;
+        nodes.stream().filter(node -> node.node() != null).forEach(node -> node.pause(micros));
+        scheduler.runUntil(end);
+    }
+
     /** Index of the node with a key. */
     int indexOf(long key) {
         for (int i = 0; i < keys.length; i++) {

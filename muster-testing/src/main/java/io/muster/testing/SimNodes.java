@@ -1,0 +1,424 @@
+package io.muster.testing;
+
+import io.muster.ClusterStatus;
+import io.muster.MusterNode;
+import io.muster.spi.CommandHandler;
+import io.muster.testing.host.PlainMachine;
+import io.muster.testing.sim.SimDisk;
+import io.muster.testing.sim.SimNode;
+import io.muster.testing.sim.SimOptions;
+import io.muster.testing.sim.SimWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated cluster of {@link MusterNode}s, for tests without CDI. The nodes are named {@code n1}, {@code n2} and so
+ * on.
+ *
+ * <pre>{@code
+ * try (SimNodes sim = SimNodes.builder(seed).groups(id -> Map.of("default", new Ledger())).start()) {
+ *     sim.crash(sim.leader("default"));
+ *     sim.node(sim.leader("default")).group("default").call(command, options);
+ *     sim.converge();
+ * }
+ * }</pre>
+ *
+ * <p>Time advances only in blocking calls of the test's thread, and in the methods that say so. All Raft invariants are
+ * checked. Use this class on the test's thread, and its nodes there or in tasks of {@link MusterNode#host()}.
+ */
+public final class SimNodes implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STEP = Duration.ofMillis(5);
+    private static final int EVENTS_SHOWN = Integer.getInteger("muster.sim.shown", 60);
+    private static final int NODES_MAX = 9;
+
+    private final SimWorld world;
+    private final Map<String, String> properties;
+    private final Function<String, Map<String, CommandHandler>> groups;
+    private final Consumer<MusterNode> onStart;
+    private final Consumer<MusterNode> beforeStop;
+    private final Map<String, MusterNode> started = new TreeMap<>();
+
+    private SimNodes(Builder builder) {
+        SimOptions options = SimOptions.THREE_NODES.withNodes(builder.nodes).withGroups(0);
+        world = new SimWorld(Long.getLong("muster.sim.seed", builder.seed), options, (node, group) -> {
+            throw new IllegalStateException("in this simulation, nodes are started only by SimNodes");
+        });
+        properties = Map.copyOf(builder.properties);
+        groups = builder.groups;
+        onStart = builder.onStart;
+        beforeStop = builder.beforeStop;
+    }
+
+    /**
+     * {@return a builder for a cluster of three nodes}
+     *
+     * @param seed the seed of all randomness; {@code -Dmuster.sim.seed} overrides it to repeat a failure
+     */
+    public static Builder builder(long seed) {
+        return new Builder(seed);
+    }
+
+    private SimNode machine(String id) {
+        return world.nodes().stream()
+                .filter(node -> node.name().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown node '" + id + "'; the nodes are " + ids()));
+    }
+
+    /** {@return the ids of all nodes, whether running or not} */
+    public List<String> ids() {
+        return world.nodes().stream().map(SimNode::name).toList();
+    }
+
+    /**
+     * {@return whether the process of a node is running}
+     *
+     * @param id such as {@code n1}
+     */
+    public boolean isRunning(String id) {
+        return machine(id).node() != null;
+    }
+
+    /**
+     * {@return the node, which is valid until it crashes, stops or restarts}
+     *
+     * @param id such as {@code n1}
+     * @throws IllegalStateException if it is not running
+     */
+    public MusterNode node(String id) {
+        MusterNode node = started.get(id);
+        if (!isRunning(id) || node == null) {
+            throw new IllegalStateException(id + " is not running: restart it first");
+        }
+        return node;
+    }
+
+    /**
+     * Advances time until a group has a leader that a majority of the nodes follows and can reach.
+     *
+     * @param group the group name
+     * @return the id of the leader
+     */
+    public String leader(String group) {
+        runUntil("a leader of group " + group, PATIENCE, () -> !leaders(group).isEmpty());
+        return leaders(group).getFirst();
+    }
+
+    private List<String> leaders(String group) {
+        List<String> active = ids().stream()
+                .filter(id -> isRunning(id) && !machine(id).still())
+                .toList();
+        return active.stream()
+                .filter(id -> node(id).isLeader(group))
+                .filter(id -> active.stream()
+                                .filter(other -> follows(other, id, group))
+                                .count()
+                        > ids().size() / 2)
+                .toList();
+    }
+
+    private boolean follows(String follower, String leader, String group) {
+        int from = machine(follower).index();
+        int to = machine(leader).index();
+        return leader.equals(node(follower).glance(group).leaderId())
+                && !world.network().isCut(from, to)
+                && !world.network().isCut(to, from);
+    }
+
+    /**
+     * Simulates a power failure. The node's tasks end with an {@code Error}, and its futures never complete. The seed
+     * decides whether writes that were not fsynced are kept, lost or torn.
+     *
+     * @param id such as {@code n1}
+     */
+    public void crash(String id) {
+        machine(id).crash(SimDisk.Loss.RANDOM);
+    }
+
+    /**
+     * Runs the {@linkplain Builder#beforeStop stop hook}, closes the node and ends its process, if it is running.
+     * Advances time.
+     *
+     * @param id such as {@code n1}
+     */
+    public void stop(String id) {
+        if (isRunning(id)) {
+            MusterNode node = node(id);
+            beforeStop.accept(node);
+            node.close();
+        }
+    }
+
+    /**
+     * Starts a node with new handlers from the data on its disk. A running node is {@linkplain #stop stopped} first.
+     *
+     * @param id such as {@code n1}
+     */
+    public void restart(String id) {
+        stop(id);
+        MusterNode node = PlainMachine.start(world, machine(id), properties, groups.apply(id));
+        started.put(id, node);
+        onStart.accept(node);
+    }
+
+    /**
+     * Suspends all threads and tasks of a node, like SIGSTOP. Does not advance time.
+     *
+     * @param id such as {@code n1}
+     * @param time the duration of the pause, starting now
+     */
+    public void pause(String id, Duration time) {
+        machine(id).pause(micros(time));
+    }
+
+    /**
+     * Silently drops all traffic between some nodes and the others until {@link #heal}.
+     *
+     * @param side one side of the partition
+     */
+    public void partition(String... side) {
+        List<String> inside = List.of(side);
+        for (String one : inside) {
+            ids().stream().filter(other -> !inside.contains(other)).forEach(other -> {
+                cut(one, other);
+                cut(other, one);
+            });
+        }
+    }
+
+    /**
+     * Silently drops the traffic in one direction until {@link #heal}.
+     *
+     * @param from the sender
+     * @param to the receiver
+     */
+    public void cut(String from, String to) {
+        world.network().cut(machine(from).index(), machine(to).index());
+    }
+
+    /** Removes all network faults. Crashed nodes stay down. */
+    public void heal() {
+        world.network().heal();
+    }
+
+    /**
+     * Makes a node's time of day wrong, also across restarts. Its monotonic clock is not affected.
+     *
+     * @param id such as {@code n1}
+     * @param offset the difference from the true time, which may be negative
+     */
+    public void clockOffset(String id, Duration offset) {
+        machine(id).clock().wall(offset.toMillis());
+    }
+
+    /**
+     * Advances time and simulates every event, including each heartbeat.
+     *
+     * @param time the amount of time
+     */
+    public void runFor(Duration time) {
+        long end = world.scheduler().now() + micros(time);
+        reporting(() -> world.scheduler().runUntil(end));
+    }
+
+    /**
+     * Skips time at no cost, as if all nodes were paused; see {@link Sim#jump}.
+     *
+     * @param time the amount of time, such as days
+     */
+    public void jump(Duration time) {
+        reporting(() -> world.jump(micros(time)));
+    }
+
+    /**
+     * Advances time in steps of 5 ms until a condition holds.
+     *
+     * @param what describes the condition in the failure
+     * @param limit the maximum virtual time to wait
+     * @param condition evaluated on the calling thread
+     * @throws SimFailure at the limit
+     */
+    public void runUntil(String what, Duration limit, BooleanSupplier condition) {
+        Duration end = now().plus(limit);
+        while (!condition.getAsBoolean()) {
+            if (now().compareTo(end) >= 0) {
+                throw failure(new IllegalStateException("waited " + limit + " of virtual time for " + what));
+            }
+            runFor(STEP);
+        }
+    }
+
+    /**
+     * Advances time until a call completes, for at most a minute.
+     *
+     * @param <T> the result type
+     * @param call any stage
+     * @return its result
+     * @throws RuntimeException the failure of the call
+     */
+    public <T extends @Nullable Object> T await(CompletionStage<T> call) {
+        CompletableFuture<T> future = call.toCompletableFuture();
+        runUntil("a call to complete", PATIENCE, future::isDone);
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException known ? known : e;
+        }
+    }
+
+    /**
+     * Advances time until the running nodes have applied the same entries of each group, and compares their results and
+     * {@linkplain CommandHandler#digest digests}.
+     *
+     * @throws SimFailure if the replicas differ
+     */
+    public void converge() {
+        List<MusterNode> nodes =
+                ids().stream().filter(this::isRunning).map(this::node).toList();
+        for (int i = 0; i < world.groups().size(); i++) {
+            int group = i;
+            String name = world.groups().get(group).name();
+            runUntil(
+                    "equal logs of group " + name + " on all running nodes; heal the network first",
+                    PATIENCE,
+                    () -> Sim.converged(world, group));
+            List<ClusterStatus> all =
+                    nodes.stream().map(node -> node.status(name)).toList();
+            if (all.stream().map(ClusterStatus::digest).distinct().count() > 1) {
+                throw failure(new IllegalStateException("the replicas of group " + name + " differ: " + all));
+            }
+        }
+    }
+
+    /** {@return the virtual time since the start of the cluster} */
+    public Duration now() {
+        return Duration.ofNanos(world.scheduler().now() * 1_000);
+    }
+
+    /** {@return a hash of all events so far, which is equal for equal seeds and scenarios} */
+    public long traceHash() {
+        return world.trace().hash();
+    }
+
+    private static long micros(Duration time) {
+        return TimeUnit.MICROSECONDS.convert(time);
+    }
+
+    private void reporting(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            throw failure(e);
+        }
+    }
+
+    private SimFailure failure(RuntimeException cause) {
+        return new SimFailure(
+                cause.getMessage() + "\nseed " + world.seed() + " after " + now().toMillis()
+                        + " ms of virtual time; repeat it with\n" + TestCommand.ofCaller() + " -Dmuster.sim.seed="
+                        + world.seed() + "\n" + world.trace().columns(EVENTS_SHOWN),
+                cause);
+    }
+
+    /** Ends all processes and their tasks as if by a crash, without the stop hook. */
+    @Override
+    public void close() {
+        world.nodes().forEach(node -> node.crash(SimDisk.Loss.NONE));
+    }
+
+    /** A builder for a simulated cluster. */
+    public static final class Builder {
+        private final long seed;
+        private final Map<String, String> properties = new TreeMap<>();
+        private int nodes = 3;
+        private Function<String, Map<String, CommandHandler>> groups = id -> Map.of();
+        private Consumer<MusterNode> onStart = node -> {};
+        private Consumer<MusterNode> beforeStop = node -> {};
+
+        private Builder(long seed) {
+            this.seed = seed;
+        }
+
+        /**
+         * Sets the number of nodes.
+         *
+         * @param count 1 to 9
+         * @return this builder
+         */
+        public Builder nodes(int count) {
+            if (count < 1 || count > NODES_MAX) {
+                throw new IllegalArgumentException(count + " nodes: a test cluster must have 1 to " + NODES_MAX);
+            }
+            nodes = count;
+            return this;
+        }
+
+        /**
+         * Sets the groups. Return a map with a defined order, because that of {@code Map.of} differs between runs.
+         *
+         * @param handlers called with the node id at each start; returns a new handler for each group, by name
+         * @return this builder
+         */
+        public Builder groups(Function<String, Map<String, CommandHandler>> handlers) {
+            groups = handlers;
+            return this;
+        }
+
+        /**
+         * Sets a configuration key on all nodes.
+         *
+         * @param key such as {@code muster.snapshot.entries}
+         * @param value its value as text
+         * @return this builder
+         */
+        public Builder property(String key, String value) {
+            properties.put(key, value);
+            return this;
+        }
+
+        /**
+         * Sets a hook that runs on the test's thread after each start of a node, before time advances.
+         *
+         * @param hook receives the new node
+         * @return this builder
+         */
+        public Builder onStart(Consumer<MusterNode> hook) {
+            onStart = hook;
+            return this;
+        }
+
+        /**
+         * Sets a hook that runs on the test's thread before each orderly stop of a node. It may block in virtual time.
+         *
+         * @param hook receives the node, which is still running
+         * @return this builder
+         */
+        public Builder beforeStop(Consumer<MusterNode> hook) {
+            beforeStop = hook;
+            return this;
+        }
+
+        /** {@return the cluster, with all nodes started and no leader elected yet} */
+        public SimNodes start() {
+            SimNodes sim = new SimNodes(this);
+            try {
+                sim.ids().forEach(sim::restart);
+                return sim;
+            } catch (RuntimeException | Error e) {
+                sim.close();
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.muster.testing.host;
+
+import io.muster.testing.sim.SimNode;
+import io.muster.testing.sim.SimWorld;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Builds the configuration of a node on a simulated machine. */
+final class MachineKeys {
+    private MachineKeys() {}
+
+    /** Returns the test's keys, with defaults for the simulator and with the keys that it must control. */
+    static Map<String, String> of(SimWorld world, SimNode node, Map<String, String> ofTest) {
+        Map<String, String> keys = new TreeMap<>();
+        keys.put("muster.preset", "testing");
+        // disks are memory here, and a node keeps several segments
+        keys.put("muster.limits.command-size", "256KiB");
+        keys.put("muster.log.segment-size", "2MiB");
+        // above the files, which are those of production; a test may say otherwise
+        keys.put("muster.role", "voter");
+        keys.put("muster.bootstrap.expect", "");
+        keys.put("muster.bootstrap.join", "auto");
+        keys.put("muster.node.advertise", "");
+        keys.putAll(ofTest);
+        keys.put("muster.node.id", node.name());
+        keys.put("muster.node.port", "9993");
+        keys.put("muster.log.fsync", "group");
+        keys.put("muster.discovery.dns", "");
+        keys.put("muster.discovery.file", "");
+        keys.put("muster.data.dir", "/simulated/" + node.name());
+        keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
+        keys.put("muster.peers", peers(world.nodes()));
+        return keys;
+    }
+
+    private static String peers(List<SimNode> nodes) {
+        if (nodes.size() == 1) {
+            // alone by default, and a peer list would have to name others
+            return "";
+        }
+        return String.join(
+                ",",
+                nodes.stream()
+                        .map(each -> each.name() + "=" + each.name() + ":9993")
+                        .toList());
+    }
+}

@@ -1,0 +1,215 @@
+package io.muster.testing.sim;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread of a simulated process that runs only while an event of the scheduler gives it the turn.
+ *
+ * <p>The event blocks until the task waits or ends, so the simulation still runs on one thread at a time, and the
+ * hand-over orders all memory accesses. It is a platform thread because only those can override {@link #interrupt()}.
+ */
+final class SimTask extends Thread {
+    /** Seconds of real time that a task may block outside the simulator before the simulation fails. */
+    private static final int BLOCKED_SECONDS_MAX = Integer.getInteger("muster.sim.blocked-seconds", 10);
+    /** How often a task may catch the crash of its process and wait again before it is abandoned. */
+    private static final int CRASHES_MAX = 1_000;
+
+    private final SimRun life;
+    private final SimNode node;
+    private final Runnable body;
+    private final Semaphore turn = new Semaphore(0);
+    private final Semaphore yielded = new Semaphore(0);
+    // Counts the turns, so that an event planned for an earlier wait has no effect.
+    private long turns;
+    private boolean woken;
+    private boolean held;
+    private boolean hasTurn;
+    private boolean interruptPending;
+    private boolean killed;
+    private boolean ended;
+    private boolean abandoned;
+    private int crashes;
+    private @Nullable SimCrash crash;
+
+    SimTask(SimRun life, String name, Runnable body) {
+        super(null, null, name, 0, false);
+        this.life = life;
+        this.node = life.node();
+        this.body = body;
+        setDaemon(true);
+    }
+
+    /** Returns the calling thread if it is a task, otherwise null. */
+    static @Nullable SimTask current() {
+        return Thread.currentThread() instanceof SimTask task ? task : null;
+    }
+
+    @Override
+    public void run() {
+        awaitTurn();
+        try {
+            if (!killed) {
+                node.world().speaking(node);
+                body.run();
+            }
+        } catch (SimCrash e) {
+            crash = e;
+        } finally {
+            ended = true;
+            yielded.release();
+        }
+    }
+
+    private void awaitTurn() {
+        turn.acquireUninterruptibly();
+        if (interruptPending) {
+            interruptPending = false;
+            super.interrupt();
+        }
+    }
+
+    /** Gives up the turn until the task is woken or the time has passed. Called by the task. */
+    void park(long micros) {
+        checkAlive();
+        planTurn(micros);
+        park();
+    }
+
+    /** Gives up the turn until the task is woken. Called by the task. */
+    void park() {
+        checkAlive();
+        yielded.release();
+        awaitTurn();
+        checkAlive();
+    }
+
+    /** Throws if the task's process has ended. Called by the task. */
+    void checkAlive() {
+        if (!killed) {
+            return;
+        }
+        if (++crashes > CRASHES_MAX) {
+            abandoned = true;
+            node.scheduler().fail(failure("keeps catching the SimCrash that ends it: do not catch Error in a loop"));
+            yielded.release();
+            turn.acquireUninterruptibly();
+        }
+        throw new SimCrash("a call of a task that outlasted its process");
+    }
+
+    /** Ends the current wait after a thread hand-off. A task that has the turn checks its condition before it waits. */
+    void wake() {
+        if (!woken && !hasTurn && !ended && !killed) {
+            woken = true;
+            planTurn(node.hop());
+        }
+    }
+
+    /** Plans the turn again that a pause has withheld. */
+    void unpause() {
+        if (held) {
+            planTurn(node.hop());
+        }
+    }
+
+    private void planTurn(long micros) {
+        long planned = turns;
+        node.scheduler().after(micros, () -> {
+            if (planned == turns) {
+                node.enter(life, this::takeTurn);
+            }
+        });
+    }
+
+    private void takeTurn() {
+        long paused = node.slowness().pausedUntil() - node.scheduler().now();
+        held = paused > 0;
+        if (held) {
+            planTurn(paused);
+            return;
+        }
+        giveTurn();
+        if (crash != null) {
+            // A failpoint has fired on this thread.
+            throw crash;
+        }
+    }
+
+    /** Unwinds the task now. A task that has ended its own process is unwound by its next call. */
+    void kill() {
+        killed = true;
+        if (!hasTurn && !ended && !abandoned) {
+            giveTurn();
+        }
+    }
+
+    private void giveTurn() {
+        turns++;
+        woken = false;
+        hasTurn = true;
+        turn.release();
+        awaitYield();
+        hasTurn = false;
+        if (ended) {
+            life.tasks().ended(this);
+        }
+    }
+
+    private void awaitYield() {
+        boolean interrupted = Thread.interrupted();
+        int blockedSeconds = 0;
+        boolean back = false;
+        while (blockedSeconds < BLOCKED_SECONDS_MAX && !abandoned) {
+            try {
+                back = back || yielded.tryAcquire(1, TimeUnit.SECONDS);
+                if (back) {
+                    if (ended) {
+                        join();
+                    }
+                    break;
+                }
+                // A task at a debugger's breakpoint is runnable.
+                blockedSeconds = getState() == State.RUNNABLE && !interrupted ? 0 : blockedSeconds + 1;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        if (!back && !abandoned) {
+            node.scheduler()
+                    .fail(failure("blocks outside the simulator: wait only through Host or calls of the node, and hold"
+                            + " no lock meanwhile"));
+            abandoned = true;
+            killed = true;
+            turns++;
+            super.interrupt();
+        }
+    }
+
+    private IllegalStateException failure(String problem) {
+        IllegalStateException failure =
+                new IllegalStateException("task " + getName() + " of " + node.name() + " " + problem);
+        failure.setStackTrace(getStackTrace());
+        return failure;
+    }
+
+    /** Delivers the interrupt with the task's next turn, so that its effect does not depend on real time. */
+    @Override
+    public void interrupt() {
+        if (current() == this) {
+            super.interrupt();
+        } else {
+            interruptPending = true;
+            wake();
+        }
+    }
+
+    @Override
+    public boolean isInterrupted() {
+        return (interruptPending && !hasTurn) || super.isInterrupted();
+    }
+}

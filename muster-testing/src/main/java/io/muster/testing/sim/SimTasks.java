@@ -1,0 +1,166 @@
+package io.muster.testing.sim;
+
+import io.muster.raft.InvariantViolation;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tasks of one incarnation of a simulated node, and all waits on its clock.
+ *
+ * <p>A task waits by giving up its turn. The test's thread waits by running the scheduler.
+ */
+final class SimTasks {
+    private final SimRun life;
+    private final SimNode node;
+    private final Set<SimTask> tasks = new LinkedHashSet<>();
+    // Short jobs reuse their threads, because starting one costs more than most jobs.
+    private final ArrayDeque<SimTask> idle = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
+
+    SimTasks(SimRun life, SimNode node) {
+        this.life = life;
+        this.node = node;
+    }
+
+    /** Starts a task. After the end of the process, the returned thread never runs. */
+    Thread start(String name, Runnable work, Consumer<Throwable> onFailure) {
+        SimHost.onTask();
+        SimTask task = new SimTask(life, name, () -> {
+            try {
+                work.run();
+            } catch (Throwable failure) {
+                rethrowIfFatal(failure);
+                onFailure.accept(failure);
+            }
+        });
+        if (!node.lives(life)) {
+            return new Thread(name);
+        }
+        task.start();
+        tasks.add(task);
+        task.wake();
+        return task;
+    }
+
+    /** Runs a short job that may wait. */
+    void run(String name, Runnable job) {
+        jobs.addLast(job);
+        SimTask free = idle.pollLast();
+        if (free == null) {
+            var unused = start(name, this::serve, failure -> node.scheduler().fail(new IllegalStateException(failure)));
+        } else {
+            free.wake();
+        }
+    }
+
+    private void serve() {
+        SimTask self = (SimTask) Thread.currentThread();
+        while (true) {
+            Runnable job = jobs.pollFirst();
+            if (job == null) {
+                idle.addLast(self);
+                self.park();
+                idle.removeLastOccurrence(self);
+            } else {
+                job.run();
+            }
+            Thread.interrupted();
+        }
+    }
+
+    /** Passes a crash on, and fails the test on a failed assertion. Any other failure is about to be logged. */
+    void rethrowIfFatal(Throwable failure) {
+        if (failure instanceof SimCrash crash) {
+            throw crash;
+        }
+        if (failure.getCause() instanceof SimCrash crash) {
+            throw crash;
+        }
+        if (!node.lives(life)) {
+            throw new SimCrash("a failure after the end of the process");
+        }
+        if (failure instanceof AssertionError || failure instanceof InvariantViolation) {
+            String text = "task " + Thread.currentThread().getName() + " of " + node.name() + " failed: " + failure;
+            node.scheduler().fail(new IllegalStateException(text, failure));
+        }
+        node.note(Thread.currentThread().getName() + " threw "
+                + failure.getClass().getName());
+        // The trace keeps no stack traces, so the report goes to the real log.
+        SimLogging.printNext();
+    }
+
+    void ended(SimTask task) {
+        tasks.remove(task);
+    }
+
+    /** Unwinds all tasks, because their process has ended. */
+    void kill() {
+        List.copyOf(tasks).forEach(SimTask::kill);
+    }
+
+    void unpause() {
+        tasks.forEach(SimTask::unpause);
+    }
+
+    /** Waits for at most a time, and may return early. */
+    void park(long nanos) {
+        long micros = node.clock().micros(nanos);
+        SimTask task = SimTask.current();
+        if (task == null) {
+            node.scheduler().runNext(node.scheduler().now() + micros);
+        } else {
+            task.park(micros);
+        }
+        checkAlive();
+    }
+
+    private void checkAlive() {
+        if (!node.lives(life)) {
+            // The next incarnation has another clock, by which this wait would never end.
+            throw new SimCrash("a wait that outlasted this incarnation");
+        }
+    }
+
+    void sleep(long nanos) throws InterruptedException {
+        long deadline = life.nanoTime() + nanos;
+        while (parkUntil(deadline)) {
+            // Woken early.
+        }
+    }
+
+    <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (SimHost.onTask() && !future.isDone()) {
+            SimTask self = (SimTask) Thread.currentThread();
+            var unused = future.whenComplete((value, failure) -> self.wake());
+        }
+        long deadline = life.nanoTime() + nanos;
+        while (!future.isDone()) {
+            if (!parkUntil(deadline)) {
+                throw new TimeoutException();
+            }
+        }
+        return future.get();
+    }
+
+    /** Waits once; returns false instead if the deadline has passed. */
+    private boolean parkUntil(long deadline) throws InterruptedException {
+        SimHost.onTask();
+        checkAlive();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        long left = deadline - life.nanoTime();
+        if (left > 0) {
+            park(left);
+        }
+        return left > 0;
+    }
+}
