@@ -181,11 +181,34 @@ final class LogRecovery {
             ChainLink at = linkOf(found.get(i), window);
             End end = at == null ? null : survey(at, found, window);
             if (end != null) {
+                demandFullSize(found.subList(i, found.size()), end);
                 return end;
             }
         }
         String name = found.getFirst().name();
         throw new LogDamagedException(name, SegmentHeader.BYTES, 1, "no segment has a valid link");
+    }
+
+    /**
+     * A segment is fsynced at its full size before it is named, so no crash shortens it. Batches behind a cut may have
+     * been acknowledged, unless a clean stop has recorded where the log ends.
+     */
+    private void demandFullSize(List<Segment> newest, End end) {
+        if (identity.cleanStop()) {
+            return;
+        }
+        for (Segment segment : newest) {
+            try (LogDevice.File file = files.open(segment.name())) {
+                if (file.size() < segment.header().bytes()) {
+                    throw new LogDamagedException(
+                            segment.name(),
+                            (int) file.size(),
+                            end.scan.nextSeq(),
+                            "the segment was truncated from " + segment.header().bytes() + " to " + file.size()
+                                    + " bytes");
+                }
+            }
+        }
     }
 
     /** Null if not even its first checkpoint is complete: then the write that began the segment was torn. */

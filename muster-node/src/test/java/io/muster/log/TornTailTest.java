@@ -87,11 +87,15 @@ final class TornTailTest {
     }
 
     @Test
-    void aFileCutAtAnyByteOfTheLastBatchesKeepsWhatIsBeforeTheCut() {
+    void aFileCutAtAnyByteOfTheLastBatchesIsRefused() {
         byte[] whole = device.bytes(SEGMENT);
         for (int cut = start(2); cut <= ends.get(4); cut++) {
-            int kept = unitsBefore(whole, cut);
-            opensWith(kept, Arrays.copyOf(whole, cut), "cut at " + cut);
+            CrashDevice disk = device.copy();
+            disk.replace(SEGMENT, Arrays.copyOf(whole, cut));
+            LogDamagedException damage = assertThrows(LogDamagedException.class, () -> Logs.open(disk));
+            assertEquals(SEGMENT, damage.file());
+            assertEquals(cut, damage.offset());
+            assertEquals(cut, disk.bytes(SEGMENT).length, "nothing may be changed");
         }
     }
 

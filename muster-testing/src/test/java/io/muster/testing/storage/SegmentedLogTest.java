@@ -6,13 +6,10 @@ import io.muster.log.LogOptions;
 import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
 import io.muster.log.SegmentedLog;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Disabled;
-import org.junit.jupiter.api.Test;
 
 final class SegmentedLogTest extends LogStoreContract {
     private static final LogOptions SMALL = new LogOptions(128 << 10, 512, true);
@@ -25,13 +22,6 @@ final class SegmentedLogTest extends LogStoreContract {
     @Override
     protected int payloadBytesMax() {
         return SMALL.payloadBytesMax();
-    }
-
-    @Test
-    @Disabled("recovery treats a truncated newest segment as a torn tail; see TornTailTest")
-    @Override
-    void aTruncatedLogIsRefusedOrComplete() throws IOException {
-        super.aTruncatedLogIsRefusedOrComplete();
     }
 
     /** The log that Muster brings, in small segments. */
