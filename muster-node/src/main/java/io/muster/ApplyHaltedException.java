@@ -18,12 +18,17 @@ public class ApplyHaltedException extends MusterException {
     /**
      * Creates an exception for the entry at which the applier stopped.
      *
-     * @param index the index of that entry
+     * @param index the index of that entry, or 0 if it is unknown
      * @param text a description of the failure
      * @param commandId the id of the call, or null for reads
      */
     public ApplyHaltedException(long index, String text, @Nullable CommandId commandId) {
-        super(CODE, Outcome.DEFINITE, true, "this node stopped applying at index " + index + ": " + text, commandId);
+        super(
+                CODE,
+                Outcome.DEFINITE,
+                true,
+                "this node stopped applying" + (index == 0 ? "" : " at index " + index) + ": " + text,
+                commandId);
         this.index = index;
     }
 

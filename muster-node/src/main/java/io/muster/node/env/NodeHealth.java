@@ -32,7 +32,12 @@ public final class NodeHealth {
     }
 
     /** What failed, which kind of storage failure it is if it was the log, and the words for people. */
-    private record Failure(Part part, StorageException.Reason reason, String text) {}
+    private record Failure(Part part, StorageException.Reason reason, String text, long index) {
+        /** Returns the text without the opening that an {@link ApplyHaltedException} adds again. */
+        String detail() {
+            return text.startsWith(ApplyHaltedException.CODE) ? text.substring(text.indexOf(": ") + 2) : text;
+        }
+    }
 
     /** Why there is no next segment of the log, and which kind of storage failure that is. */
     private record Missing(StorageException.Reason reason, String text) {}
@@ -128,7 +133,8 @@ public final class NodeHealth {
 
     /** Notes a failure; false if there was one before. */
     public boolean fail(Part part, Throwable thrown) {
-        boolean first = failure.compareAndSet(null, new Failure(part, reason(thrown), text(part, thrown)));
+        long index = thrown instanceof ApplyHaltedException halted ? halted.index() : 0;
+        boolean first = failure.compareAndSet(null, new Failure(part, reason(thrown), text(part, thrown), index));
         if (first) {
             phase.updateAndGet(now -> now == Phase.STOPPED ? now : Phase.HALTED);
         }
@@ -191,7 +197,7 @@ public final class NodeHealth {
         }
         return switch (seen.part) {
             case LOG -> new StorageException(seen.reason, Outcome.DEFINITE, seen.text, id);
-            case APPLIER -> new ApplyHaltedException(0, seen.text, id);
+            case APPLIER -> new ApplyHaltedException(seen.index, seen.detail(), id);
             case NODE -> new NotReadyException(Phase.HALTED, seen.text, id);
         };
     }
