@@ -1,5 +1,7 @@
 package io.muster;
 
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -126,4 +128,51 @@ public interface Administration {
      * @throws MusterException if no leader is reachable
      */
     void deleteGroup(String name, Duration timeout);
+
+    /**
+     * Takes a snapshot of a group on this node and waits until it is durable. It includes every write that was
+     * acknowledged before the call. If the last snapshot already does, no new one is taken.
+     *
+     * @param group the group name
+     * @param timeout the maximum time to wait
+     * @throws BackupException if the group cannot be snapshotted here, or the snapshot fails or is late
+     * @throws IllegalArgumentException if this node has no such group
+     * @throws MusterException if no leader is reachable
+     */
+    default void snapshot(String group, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " takes no snapshots");
+    }
+
+    /**
+     * Writes a backup of all groups while writes continue. Any member except a witness can do this.
+     *
+     * <p>Each group is saved as of one index, which includes every write that was acknowledged before the call.
+     * Different groups may be saved at slightly different times. All snapshots are complete before the first byte is
+     * written.
+     *
+     * @param out the destination; flushed and not closed. Discard its content if this method throws
+     * @param timeout the maximum time to wait for the snapshots; it does not limit the writing to {@code out}
+     * @return the description of the backup
+     * @throws BackupException if a group cannot be snapshotted here, a snapshot fails or is late, or {@code out} fails
+     * @throws MusterException if a group has no reachable leader
+     */
+    default Backup backup(OutputStream out, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " takes no backups");
+    }
+
+    /**
+     * Writes a {@linkplain #backup(OutputStream, Duration) backup} into a directory, and then deletes the oldest ones.
+     * The file is named like {@code muster-20260131T020000.000Z.backup} once it is complete and durable. Files with
+     * other names are left alone.
+     *
+     * @param directory a directory for the backups of one cluster; created if missing
+     * @param keep how many backups remain, including the new one; at least 1
+     * @param timeout the maximum time to wait for the snapshots
+     * @return the new file
+     * @throws BackupException if the backup fails; no older backup is deleted then
+     * @throws MusterException if a group has no reachable leader
+     */
+    default Path backup(Path directory, int keep, Duration timeout) {
+        return BackupFiles.write(directory, keep, out -> backup(out, timeout));
+    }
 }

@@ -2,6 +2,7 @@ package io.muster;
 
 import io.muster.spi.NodeFactory;
 import io.muster.spi.Storage;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +97,22 @@ public interface DataDirectory {
      *     changed; or if an I/O operation fails
      */
     NewCluster unsafeNewCluster(String confirmation);
+
+    /**
+     * Checks a backup and places it in this directory, which must be missing or hold no data of a node. At its first
+     * start, the node bootstraps a <em>new cluster</em> from it.
+     *
+     * <p>Restore on one node only: the one with the lowest id in {@code muster.peers}. Start it first. The other nodes
+     * start with empty directories and join it.
+     *
+     * @param in what {@link Administration#backup} has written; read to its end and not closed
+     * @return the description of the backup
+     * @throws BackupException if the backup is damaged or truncated, the directory holds data, or an I/O operation
+     *     fails; nothing is changed
+     */
+    default Backup restore(InputStream in) {
+        throw new UnsupportedOperationException(getClass().getName() + " restores no backups");
+    }
 
     /** The severity of a finding. */
     enum Meaning {

@@ -58,6 +58,9 @@ class MusterExceptionTest {
                 new GroupException(GroupException.Reason.GONE, "tenant-7", "it was deleted", ID),
                 new RequestException(RequestException.Reason.UNREACHABLE, "n2 is not connected"),
                 new ApplyHaltedException(42, "OutOfMemoryError", ID),
+                new BackupException(BackupException.Reason.FAILED, "after 5 ms", null),
+                new BackupException(BackupException.Reason.DAMAGED, "it ends too early", null),
+                new BackupException(BackupException.Reason.REFUSED, "/data is not empty", null),
                 new DeploymentRejectedException(List.of("MUSTER-1502 muster.node.port: '-1' is out of range")));
     }
 

@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.Administration;
+import io.muster.Backup;
 import io.muster.CallInterruptedException;
 import io.muster.Group;
 import io.muster.GroupException;
@@ -22,6 +23,7 @@ import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
 import io.muster.wire.NodeKey;
+import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -64,6 +66,16 @@ final class Administrator implements Administration {
     @Override
     public Group createGroup(String name, String kind, Duration timeout) {
         return registrar.create(name, kind, timeout);
+    }
+
+    @Override
+    public void snapshot(String group, Duration timeout) {
+        new OnlineBackup(parts, loop, timeout).snapshot(group);
+    }
+
+    @Override
+    public Backup backup(OutputStream out, Duration timeout) {
+        return new OnlineBackup(parts, loop, timeout).write(out);
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.muster.log.LogStore;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
+import io.muster.node.bootstrap.PeerSurvey;
+import io.muster.node.bootstrap.RestoredCluster;
 import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
@@ -54,6 +56,7 @@ import io.muster.node.storage.LogWriter;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.node.storage.OrphanedGroups;
+import io.muster.node.storage.StagedBackup;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
@@ -65,6 +68,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +179,12 @@ public final class NodeAssembly {
      * Opens everything and starts the threads, or starts to look for the founders of a cluster that is not there yet.
      */
     public RunningNode start() {
-        GroupIds.of(handlers.keySet());
+        Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
+        RestoredCluster restored = new RestoredCluster(config, namedVoters());
+        StagedBackup backup = StagedBackup.find(config, environment, kept);
+        if (backup != null) {
+            backup.unpack(restored.bootstrap(survey(), random), groups);
+        }
         ClusterId cluster = NodeStorage.cluster(config, environment, kept);
         boolean allNamed = !BootstrapHandshake.joins(config)
                 && !config.peers().discovered()
@@ -186,8 +195,17 @@ public final class NodeAssembly {
             return waiting(
                     door, transport -> new ClusterFormation(config, transport, door, network.discovery(transport)));
         }
+        NodeStorage.Origin origin =
+                NodeStorage.Origin.founding(namedVoters(), config.node().clusterName());
+        if (!cluster.known()) {
+            origin = survey().values().stream()
+                    .filter(restored::matches)
+                    .findFirst()
+                    .map(NodeStorage.Origin::joining)
+                    .orElse(origin);
+        }
         try {
-            return form(NodeStorage.Origin.founding(namedVoters(), config.node().clusterName()), node -> {});
+            return form(origin, node -> {});
         } catch (StorageException damage) {
             OfflineDataDirectory data = repairable(damage);
             if (data == null || !cluster.known()) {
@@ -198,6 +216,14 @@ public final class NodeAssembly {
                     transport ->
                             new AutoRepair(config, damage, data, cluster, transport, network.discovery(transport)));
         }
+    }
+
+    /** A simulated peer cannot answer while this thread waits. */
+    private Map<String, ClusterId> survey() {
+        HandshakePolicy door = new BootstrapHandshake(true, environment);
+        return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null
+                ? PeerSurvey.run(config, environment, () -> network.openOnFreePort(door))
+                : Map.of();
     }
 
     private void requirePeerToJoin() {
@@ -254,7 +280,8 @@ public final class NodeAssembly {
                     .settle(config.storage().retired(), ids.keySet());
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
-            List<ClusterId> givenUp = ForcedRecovery.givenUp(storage.identity());
+            List<ClusterId> givenUp = new RestoredCluster(config, namedVoters())
+                    .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
                     storage.cluster(), givenUp, peerAdmission, metadata.now().life());
             try {
@@ -342,6 +369,7 @@ public final class NodeAssembly {
                 metrics,
                 threads,
                 storage.log(),
+                storage.snapshots(),
                 metadata,
                 storage.release(),
                 environment);

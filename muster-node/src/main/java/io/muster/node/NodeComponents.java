@@ -15,6 +15,7 @@ import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.raft.Status;
+import io.muster.snapshot.SnapshotStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param counters counters of calls and applies
  * @param threads the threads
  * @param log the log, for its counters
+ * @param snapshots the snapshots, for backups
  * @param metadata writes what the node must remember of others
  * @param release lets go of the data directory
  * @param environment clocks and threads
@@ -49,6 +51,7 @@ record NodeComponents(
         NodeMetrics counters,
         NodeThreads threads,
         LogStore log,
+        SnapshotStore snapshots,
         NodeMetadataWriter metadata,
         Runnable release,
 

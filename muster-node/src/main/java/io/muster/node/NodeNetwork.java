@@ -34,6 +34,15 @@ final class NodeNetwork {
 
     /** Opens a transport; {@code life} is the incarnation in the node metadata, or 0 if there is none. */
     Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life) {
+        return open(cluster, givenUp, door, life, config.node().port());
+    }
+
+    /** Opens a transport that only dials: no peer knows its port. */
+    Transport openOnFreePort(HandshakePolicy door) {
+        return open(ClusterId.UNKNOWN, List.of(), door, 0, 0);
+    }
+
+    private Transport open(ClusterId cluster, List<ClusterId> givenUp, HandshakePolicy door, long life, int port) {
         MusterConfig.Node node = config.node();
         long incarnation = life == 0 ? random.nextLong() | 1 : life;
         LocalNode self = new LocalNode(node.id(), cluster, givenUp, node.clusterName(), incarnation, schema);
@@ -48,7 +57,7 @@ final class NodeNetwork {
         LinkTiming timing = LinkTiming.of(
                 config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
         try {
-            return environment.transport(new TransportConfig(node.host(), node.port(), self, timing, bounds, door));
+            return environment.transport(new TransportConfig(node.host(), port, self, timing, bounds, door));
         } catch (CannotListenException e) {
             DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
             said.initCause(e);

@@ -1,15 +1,19 @@
 package io.muster.node;
 
+import io.muster.Backup;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.storage.BackupFormat;
 import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -55,5 +59,10 @@ public final class RuntimeFactory implements NodeFactory {
     @Override
     public DataDirectory data(Path directory, Storage storage) {
         return new OfflineDataDirectory(directory, storage, environment);
+    }
+
+    @Override
+    public Backup verify(InputStream in) {
+        return BackupFormat.verify(in, OutputStream.nullOutputStream());
     }
 }

@@ -1,8 +1,10 @@
 package io.muster.spi;
 
+import io.muster.Backup;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
@@ -71,4 +73,14 @@ public interface NodeFactory {
      * @param storage the storage that the application uses
      */
     DataDirectory data(Path directory, Storage storage);
+
+    /**
+     * Implements {@link Backup#verify}.
+     *
+     * @param in the backup
+     * @return its description
+     */
+    default Backup verify(InputStream in) {
+        throw new UnsupportedOperationException(getClass().getName() + " reads no backups");
+    }
 }

@@ -156,7 +156,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     /** A number that changes with every change. */
-    long version() {
+    public long version() {
         return version.get();
     }
 

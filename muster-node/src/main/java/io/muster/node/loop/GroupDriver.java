@@ -39,6 +39,7 @@ import io.muster.raft.Write;
 import io.muster.wire.Call;
 import io.muster.wire.DirectCall;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
@@ -183,6 +184,13 @@ public final class GroupDriver {
             coordinator.ask(adminRequest, answer);
         } else {
             answer.accept(gone);
+        }
+    }
+
+    /** Requests a durable snapshot that includes an applied index. A deleted group takes none. */
+    public void takeSnapshot(long index, CompletableFuture<Boolean> done) {
+        if (!groupContext.lifetime().over()) {
+            outlets.applier(id()).offer(new ApplyTask.Snapshot(id(), groupContext.state(), index, done));
         }
     }
 

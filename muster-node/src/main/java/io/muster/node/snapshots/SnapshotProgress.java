@@ -21,6 +21,9 @@ public final class SnapshotProgress {
     public volatile long size;
     /** Whether the snapshot thread still works on the snapshot. */
     public volatile boolean underway;
+    /** Why a snapshot failed last, for a caller that requested it. */
+    public volatile @Nullable Exception failure;
+
     /** When the latest snapshot was completed or abandoned. */
     public volatile long endedAt;
 

@@ -241,6 +241,7 @@ public final class SnapshotWorker implements Duty {
 
     /** The log keeps growing, which the disk may not bear for long; but nothing is lost. */
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress due, Exception why) {
+        due.failure = why;
         due.end();
         due.metrics.snapshotFailed();
         LOG.log(

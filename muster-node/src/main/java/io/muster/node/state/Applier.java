@@ -40,6 +40,9 @@ public final class Applier implements Duty {
     /** The courier does not say when it is done. */
     private static final long COURIER_NANOS = 1_000_000_000L;
 
+    /** The same while a caller waits for a snapshot. */
+    private static final long REQUEST_NANOS = 2_000_000L;
+
     private final Mailbox<LoopEvent> loop;
     private final NodeMetrics metrics;
     private final @Nullable ClassLoader classLoader;
@@ -116,6 +119,7 @@ public final class Applier implements Duty {
             case ApplyTask.FromPeer message -> {
                 // Delivered above.
             }
+            case ApplyTask.Snapshot request -> snapshots.request(request);
             case ApplyTask.Restore restore -> restore(restore);
             case ApplyTask.Forget gone -> snapshots.forget(gone.group);
         }
@@ -207,6 +211,7 @@ public final class Applier implements Duty {
     @Override
     public void idle(long nowNanos) {
         long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
-        bell.park(tasks, snapshotWaits ? COURIER_NANOS : Math.min(longest, snapshots.intervalNanos()));
+        long usual = snapshotWaits ? COURIER_NANOS : Math.min(longest, snapshots.intervalNanos());
+        bell.park(tasks, snapshots.hasRequests() ? REQUEST_NANOS : usual);
     }
 }

@@ -6,6 +6,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A task from the event loop for an applier. Tasks run in order. */
@@ -28,6 +29,21 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
             super(group, state);
             this.entries = entries;
             this.waiters = waiters;
+        }
+    }
+
+    /** A request for a durable snapshot that includes an index. The caller cancels the future when it stops waiting. */
+    public static final class Snapshot extends ApplyTask {
+        final long index;
+        final CompletableFuture<Boolean> done;
+
+        /** Whether the applier has started a snapshot for this request. */
+        boolean started;
+
+        public Snapshot(int group, GroupStateMachine state, long index, CompletableFuture<Boolean> done) {
+            super(group, state);
+            this.index = index;
+            this.done = done;
         }
     }
 

@@ -16,6 +16,8 @@ import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +95,9 @@ public final class SnapshotScheduler {
     /** Groups that are no more, and that the courier has not heard of. */
     private final ArrayDeque<Integer> gone = new ArrayDeque<>();
 
+    /** At most one per group and waiting caller. */
+    private final List<ApplyTask.Snapshot> requests = new ArrayList<>();
+
     /**
      * For one applier.
      *
@@ -166,6 +171,7 @@ public final class SnapshotScheduler {
 
     /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
     void forget(int group) {
+        requests.removeIf(request -> request.group == group);
         groups.remove(group);
         gone.addLast(group);
     }
@@ -178,6 +184,9 @@ public final class SnapshotScheduler {
     boolean look(long now) {
         while (!gone.isEmpty() && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst()))) {
             gone.removeFirst();
+        }
+        if (hasRequests()) {
+            requests.removeIf(request -> serve(request, now));
         }
         boolean waits = false;
         int room = room();
@@ -210,6 +219,35 @@ public final class SnapshotScheduler {
         }
         sizes = held;
         return waits;
+    }
+
+    void request(ApplyTask.Snapshot request) {
+        requests.add(request);
+    }
+
+    boolean hasRequests() {
+        return !requests.isEmpty();
+    }
+
+    /** Advances a request, and returns whether it is finished. */
+    private boolean serve(ApplyTask.Snapshot request, long now) {
+        Due due = of(request.group, request.state, now);
+        // Read before the marks: a snapshot that has ended is in the store, or has failed.
+        boolean underway = due.progress.underway;
+        List<SnapshotMark> marks = store.marks(request.group);
+        long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
+        if (newest >= request.index && !due.forced && (!underway || newest > request.index)) {
+            request.done.complete(true);
+        } else if (!underway && request.started) {
+            Exception failure = due.progress.failure;
+            request.done.completeExceptionally(
+                    failure == null ? new IllegalStateException("the snapshot thread is overloaded") : failure);
+        } else if (!underway && !request.done.isDone() && room() > 0) {
+            request.started = true;
+            due.progress.failure = null;
+            takeTimed(request.group, due, now);
+        }
+        return request.done.isDone();
     }
 
     /** The commands of all groups of this applier wait meanwhile. */

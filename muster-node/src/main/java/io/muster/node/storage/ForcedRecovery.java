@@ -20,6 +20,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.HardState;
 import io.muster.raft.Membership;
+import io.muster.raft.Payload;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.raft.Write;
@@ -54,7 +55,7 @@ public final class ForcedRecovery {
     /** The disk may be almost full, and little is written; still enough for 16,000 groups. */
     private static final int SEGMENT_BYTES = 4 << 20;
     /** More than the lost majority can have been ahead: no fencing token of before may be larger than a new one. */
-    private static final long TERMS = 1L << 20;
+    static final long TERMS = 1L << 20;
 
     private final LogDevice device;
     private final LogIdentity known;
@@ -163,17 +164,19 @@ public final class ForcedRecovery {
         HardState hard = held.hardState();
         long term = Math.max(hard.term(), last.term()) + TERMS;
         long index = last.index() + 1;
-        String id = known.owner().nodeId();
         long self = known.owner().nodeKey();
-        Membership alone = Membership.of(List.of(new Membership.Member(
-                self,
-                Membership.Standing.VOTER,
-                false,
-                MemberInfo.of(id).withData(data).encode())));
-        unit.add(new Write.Append(group, 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone.encode()))));
+        unit.add(new Write.Append(
+                group, 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone(known.owner(), data)))));
         unit.add(new Write.SaveHardState(group, 3, new HardState(term, self, index)));
         long committed =
                 Math.max(hard.commit(), snapshot == null ? 0 : snapshot.last().index());
         return new Kept(group, last.index(), last.term(), committed);
+    }
+
+    /** Returns the configuration in which a node is the only member. */
+    static Payload alone(LogOwner owner, long data) {
+        Payload about = MemberInfo.of(owner.nodeId()).withData(data).encode();
+        return Membership.of(List.of(new Membership.Member(owner.nodeKey(), Membership.Standing.VOTER, false, about)))
+                .encode();
     }
 }

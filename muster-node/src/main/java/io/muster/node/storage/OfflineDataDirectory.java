@@ -1,6 +1,11 @@
 package io.muster.node.storage;
 
+import io.muster.Backup;
 import io.muster.DataDirectory;
+import io.muster.DataDirectory.Finding;
+import io.muster.DataDirectory.Meaning;
+import io.muster.DataDirectory.NewCluster;
+import io.muster.DataDirectory.Repair;
 import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
@@ -17,11 +22,13 @@ import io.muster.log.ReadOnlyDevice;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
+import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.Storage;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +106,11 @@ public final class OfflineDataDirectory implements DataDirectory {
     @Override
     public NewCluster unsafeNewCluster(String confirmation) {
         return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> newCluster(confirmation));
+    }
+
+    @Override
+    public Backup restore(InputStream in) {
+        return StagedBackup.stage(directory, in);
     }
 
     private NewCluster newCluster(String confirmation) {

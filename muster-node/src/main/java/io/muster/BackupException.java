@@ -1,0 +1,45 @@
+package io.muster;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown when a snapshot or backup cannot be taken, or a backup cannot be restored. The call has changed no state. */
+public class BackupException extends MusterException {
+    private static final long serialVersionUID = 1L;
+
+    /** Why the call failed. */
+    public enum Reason {
+        /** The deadline passed or an I/O operation failed. A retry can succeed. */
+        FAILED("MUSTER-0750"),
+        /** The bytes are no complete and intact backup. */
+        DAMAGED("MUSTER-0751"),
+        /** The group, node or directory does not permit the operation. */
+        REFUSED("MUSTER-0752");
+
+        private final String code;
+
+        Reason(String code) {
+            this.code = code;
+        }
+    }
+
+    private final Reason reason;
+
+    /**
+     * Creates an exception.
+     *
+     * @param reason why the call failed
+     * @param text what happened, and what to do
+     * @param cause the underlying failure, or null
+     */
+    @SuppressWarnings("this-escape") // Throwable only stores the cause
+    public BackupException(Reason reason, String text, @Nullable Throwable cause) {
+        super(reason.code, Outcome.DEFINITE, reason == Reason.FAILED, text, null);
+        this.reason = reason;
+        initCause(cause);
+    }
+
+    /** {@return why the call failed} */
+    public Reason reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,92 @@
+package io.muster;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Writes backups into a directory atomically, and deletes the oldest. */
+final class BackupFiles {
+    private static final Logger LOG = System.getLogger("io.muster");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern COMPLETE = Pattern.compile("muster-\\d{8}T\\d{6}\\.\\d{3}Z\\.backup");
+    private static final Pattern PARTIAL = Pattern.compile("muster-\\d+\\.backup\\.tmp");
+
+    /** A partial file that is this much older than a complete one was left by a crash. */
+    private static final Duration ABANDONED = Duration.ofDays(1);
+
+    private BackupFiles() {}
+
+    static Path write(Path directory, int keep, Function<OutputStream, Backup> source) {
+        if (keep < 1) {
+            throw new IllegalArgumentException("keep is " + keep + ": at least 1 backup must remain");
+        }
+        try {
+            Path file = publish(Files.createDirectories(directory), source);
+            prune(directory, keep, file);
+            return file;
+        } catch (IOException e) {
+            throw new BackupException(
+                    BackupException.Reason.FAILED, "cannot write a backup into " + directory + ": " + e, e);
+        }
+    }
+
+    private static Path publish(Path directory, Function<OutputStream, Backup> source) throws IOException {
+        Path temp = Files.createTempFile(directory, "muster-", ".backup.tmp");
+        try {
+            Instant time;
+            try (FileChannel channel = FileChannel.open(temp, StandardOpenOption.WRITE)) {
+                time = source.apply(Channels.newOutputStream(channel)).time();
+                channel.force(true);
+            }
+            Path file = directory.resolve("muster-" + TIME.format(time) + ".backup");
+            Files.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
+            // Only POSIX systems can fsync a directory.
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                try (FileChannel names = FileChannel.open(directory)) {
+                    names.force(true);
+                }
+            }
+            return file;
+        } finally {
+            Files.deleteIfExists(temp);
+        }
+    }
+
+    /** The new file stays even if another node's clock has given an older one a later name. */
+    private static void prune(Path directory, int keep, Path fresh) {
+        try (Stream<Path> listing = Files.list(directory)) {
+            Instant abandoned = Files.getLastModifiedTime(fresh).toInstant().minus(ABANDONED);
+            int kept = 1;
+            for (Path file : listing.filter(each -> !each.equals(fresh))
+                    .sorted(Comparator.reverseOrder())
+                    .toList()) {
+                String name = String.valueOf(file.getFileName());
+                boolean surplus = COMPLETE.matcher(name).matches() && ++kept > keep;
+                if (surplus
+                        || (PARTIAL.matcher(name).matches()
+                                && Files.getLastModifiedTime(file).toInstant().isBefore(abandoned))) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "MUSTER-0750 wrote " + fresh + ", but cannot delete the old backups beside it", e);
+        }
+    }
+}

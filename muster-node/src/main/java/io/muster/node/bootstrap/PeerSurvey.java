@@ -1,0 +1,85 @@
+package io.muster.node.bootstrap;
+
+import io.muster.MusterConfig;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.raft.Message;
+import io.muster.transport.DisconnectReason;
+import io.muster.transport.NioTransport;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Transport;
+import io.muster.wire.Call;
+import io.muster.wire.ClusterId;
+import io.muster.wire.Hello;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Asks the configured peers once for their cluster, before this node listens on its port. */
+public final class PeerSurvey implements Transport.Receiver {
+    private static final long POLL_NANOS = 1_000_000;
+
+    private final Map<String, ClusterId> clusters = new TreeMap<>();
+
+    private PeerSurvey() {}
+
+    /**
+     * Waits until each peer has answered or its connection has failed, at most for the handshake timeout.
+     *
+     * @param transports opens a transport on a free port. Each peer gets its own, whose counters show a failed dial
+     * @return the cluster of each peer that has one, by node id
+     */
+    public static Map<String, ClusterId> run(
+            MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {
+        PeerSurvey survey = new PeerSurvey();
+        List<Transport> all = new ArrayList<>();
+        try {
+            for (MusterConfig.Peer peer : config.peers().list()) {
+                if (!config.node().id().equals(peer.id())) {
+                    all.add(transports.get());
+                    all.getLast().peers(List.of(PeerAddress.unnamed(peer.host(), peer.port())));
+                }
+            }
+            long deadline =
+                    environment.nanoTime() + config.limits().handshakeTimeout().toNanos();
+            List<Transport> open = new ArrayList<>(all);
+            while (!open.isEmpty() && deadline - environment.nanoTime() > 0) {
+                open.removeIf(survey::hasEnded);
+            }
+        } finally {
+            all.forEach(Transport::close);
+        }
+        return survey.clusters;
+    }
+
+    /** A probe's connection also ends after its answer. */
+    private boolean hasEnded(Transport transport) {
+        transport.poll(POLL_NANOS, this);
+        return transport instanceof NioTransport sockets
+                && Stream.of(DisconnectReason.values())
+                        .anyMatch(reason -> sockets.stats().disconnects(reason)
+                                        + sockets.stats().refusals(reason)
+                                > 0);
+    }
+
+    @Override
+    public void onIdentified(PeerAddress address, Hello who) {
+        if (who.cluster().known()) {
+            clusters.put(who.nodeId(), who.cluster());
+        }
+    }
+
+    @Override
+    public void onMessage(Message message) {}
+
+    @Override
+    public void onCall(long peer, Call call) {}
+
+    @Override
+    public void onConnected(long peer) {}
+
+    @Override
+    public void onDisconnected(long peer, DisconnectReason reason) {}
+}

@@ -1,0 +1,247 @@
+package io.muster.node.storage;
+
+import io.muster.Backup;
+import io.muster.BackupException;
+import io.muster.MusterConfig;
+import io.muster.log.FileDevice;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
+import io.muster.log.LogFullException;
+import io.muster.log.LogIdentity;
+import io.muster.log.LogOwner;
+import io.muster.log.LogStore;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.node.peer.NodeMetadataFile;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
+import io.muster.raft.EntryKind;
+import io.muster.raft.HardState;
+import io.muster.raft.Payload;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Write;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.Storage;
+import io.muster.wire.ClusterId;
+import io.muster.wire.NodeKey;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A verified backup that waits in an empty data directory for the node's first start.
+ *
+ * <p>Only that start knows the node id, the peers and the storage. It unpacks the backup into a new cluster with this
+ * node as the only voter. The file is renamed before the first write and deleted after the last, and every step
+ * between can be repeated, so the next start completes an interrupted one.
+ */
+public final class StagedBackup {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String STAGED = "restore.backup";
+    private static final String UNPACKING = "restore.unpacking";
+
+    private final MusterConfig config;
+    private final Path directory;
+    private final NodeEnvironment environment;
+    private final Storage storage;
+
+    private StagedBackup(MusterConfig config, Path directory, NodeEnvironment environment, Storage storage) {
+        this.config = config;
+        this.directory = directory;
+        this.environment = environment;
+        this.storage = storage;
+    }
+
+    /** Copies a backup into a directory while verifying it. A failure removes whatever was created. */
+    static Backup stage(Path directory, InputStream in) {
+        for (String name : List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING)) {
+            if (Files.exists(directory.resolve(name))) {
+                throw refused(directory + " is not empty, it contains " + name
+                        + ": stop the node and move its data away, or name another directory");
+            }
+        }
+        Deque<Path> created = new ArrayDeque<>();
+        for (Path each = directory.toAbsolutePath();
+                each != null && Files.notExists(each, LinkOption.NOFOLLOW_LINKS);
+                each = each.getParent()) {
+            created.addLast(each);
+        }
+        try {
+            LogDevice device = new FileDevice(directory);
+            Path temp = Files.createTempFile(directory, "restore-", ".tmp");
+            created.addFirst(temp);
+            Backup backup;
+            try (FileChannel channel = FileChannel.open(temp, StandardOpenOption.WRITE)) {
+                backup = BackupFormat.verify(in, Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            created.addFirst(Files.move(temp, directory.resolve(STAGED)));
+            device.forceDirectory("");
+            created.clear();
+            return backup;
+        } catch (IOException | UncheckedIOException e) {
+            throw new BackupException(BackupException.Reason.FAILED, "cannot restore into " + directory + ": " + e, e);
+        } finally {
+            created.forEach(StagedBackup::discard);
+        }
+    }
+
+    private static void discard(Path path) {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "MUSTER-0750 the failed restore leaves " + path + " behind", e);
+        }
+    }
+
+    /** Returns the backup in the node's data directory, or null if there is none. */
+    public static @Nullable StagedBackup find(MusterConfig config, NodeEnvironment environment, Storage storage) {
+        Path directory = config.storage().dataDirectory();
+        return directory != null
+                        && (Files.exists(directory.resolve(STAGED)) || Files.exists(directory.resolve(UNPACKING)))
+                ? new StagedBackup(config, directory, environment, storage)
+                : null;
+    }
+
+    /**
+     * Unpacks the backup.
+     *
+     * @param cluster the id of the new cluster
+     * @param groups the ids of the application's static groups
+     */
+    public void unpack(ClusterId cluster, Collection<Integer> groups) {
+        Runnable release;
+        try {
+            release = environment.lock(directory);
+        } catch (LogFailedException e) {
+            throw NodeStorage.foreign(e);
+        }
+        try {
+            LogDevice disk = environment.device(directory);
+            LogDevice device = storage.files(disk);
+            Backup backup = check(device, groups);
+            if (disk.exists(STAGED)) {
+                disk.rename(STAGED, UNPACKING);
+                disk.forceDirectory("");
+            }
+            write(device, new UUID(cluster.high(), cluster.low()), backup, groups);
+            disk.delete(UNPACKING);
+            disk.forceDirectory("");
+            LOG.log(Level.INFO, () -> "node " + config.node().id() + " bootstraps a new cluster from the " + backup);
+        } catch (IOException | UncheckedIOException | LogFailedException | LogFullException e) {
+            throw new BackupException(
+                    BackupException.Reason.FAILED,
+                    "cannot unpack the backup in " + directory + ": " + e + ". Correct this and start the node again",
+                    e);
+        } finally {
+            release.run();
+        }
+    }
+
+    private Backup check(LogDevice device, Collection<Integer> groups) throws IOException {
+        boolean fresh = Files.exists(directory.resolve(STAGED));
+        if (fresh && device.exists(IdentityFile.NAME)) {
+            throw refused(directory + " holds both the data of a node and " + STAGED
+                    + ": delete that file to keep the data, or restore into an empty directory");
+        }
+        try (InputStream in = Files.newInputStream(directory.resolve(fresh ? STAGED : UNPACKING))) {
+            Backup backup = BackupFormat.verify(in, OutputStream.nullOutputStream());
+            if (backup.groups().stream().noneMatch(part -> groups.contains(part.id()))) {
+                throw refused("the application has none of the groups in the " + backup
+                        + ": restore a backup of this application");
+            }
+            return backup;
+        }
+    }
+
+    private void write(LogDevice device, UUID fresh, Backup backup, Collection<Integer> groups) throws IOException {
+        String id = config.node().id();
+        Optional<LogIdentity> known = IdentityFile.peek(device);
+        LogOwner owner = new LogOwner(known.map(LogIdentity::clusterId).orElse(fresh), id, NodeKey.of(id));
+        NodeMetadataFile file = NodeMetadataFile.open(
+                device, NodeMetadata.fresh(environment.random().nextLong() | 1, false));
+        NodeMetadata metadata = file.metadata();
+        file.write(metadata);
+        Payload alone = ForcedRecovery.alone(owner, metadata.data());
+        LogOpener opener = new LogOpener(config, storage, directory, device, environment.random(), environment.clock());
+        try (LogStore log = opener.open(owner, known.isPresent(), groups, metadata);
+                SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device);
+                SnapshotSink sink = new SnapshotSink(snapshots, alone);
+                InputStream in = Files.newInputStream(directory.resolve(UNPACKING))) {
+            BackupFormat.read(in, OutputStream.nullOutputStream(), sink);
+            for (Backup.Part part : backup.groups()) {
+                if (log.restored(part.id()).hardState().term() == 0) {
+                    log.write(firstWrites(part, owner, alone));
+                }
+            }
+            log.force();
+        }
+    }
+
+    /** The term is above any that the old cluster can have reached since, so fencing tokens keep growing. */
+    private static List<Write> firstWrites(Backup.Part part, LogOwner owner, Payload alone) {
+        long index = part.index() + 1;
+        long term = part.term() + ForcedRecovery.TERMS;
+        return List.of(
+                new Write.CompactPrefix(part.id(), 1, new EntryId(part.index(), part.term())),
+                new Write.Append(part.id(), 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone))),
+                new Write.SaveHardState(part.id(), 3, new HardState(term, owner.nodeKey(), index)));
+    }
+
+    private static BackupException refused(String text) {
+        return new BackupException(BackupException.Reason.REFUSED, text, null);
+    }
+
+    /** Stores the snapshots that an earlier attempt has not stored. */
+    private static final class SnapshotSink implements BackupFormat.Sink, AutoCloseable {
+        private final SnapshotStore store;
+        private final Payload members;
+        private @Nullable SnapshotWriter writer;
+
+        SnapshotSink(SnapshotStore store, Payload members) {
+            this.store = store;
+            this.members = members;
+        }
+
+        @Override
+        public void accept(Backup.Part part, byte[] chunk, boolean last) {
+            if (!store.marks(part.id()).isEmpty()) {
+                return;
+            }
+            if (writer == null) {
+                writer = store.write(part.id(), new SnapshotMark(new EntryId(part.index(), part.term()), members));
+            }
+            writer.write(chunk, 0, chunk.length);
+            if (last) {
+                writer.commit();
+                writer = null;
+            }
+        }
+
+        @Override
+        public void close() {
+            if (writer != null) {
+                writer.close();
+            }
+        }
+    }
+}

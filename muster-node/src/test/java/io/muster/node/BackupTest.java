@@ -1,0 +1,313 @@
+package io.muster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.Backup;
+import io.muster.BackupException;
+import io.muster.Consistency;
+import io.muster.DataDirectory;
+import io.muster.Group;
+import io.muster.Member;
+import io.muster.MusterNode;
+import io.muster.Preset;
+import io.muster.StateMachine;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.storage.BackupFormat;
+import io.muster.spi.SnapshotIn;
+import io.muster.spi.SnapshotOut;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of real nodes, started through the public API. */
+final class BackupTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final int ACCOUNTS = 50;
+
+    @TempDir
+    Path directory;
+
+    private final List<MusterNode> nodes = new ArrayList<>();
+    private final Cluster ports = Cluster.of(Path.of("unused"), 3);
+
+    record Transfer(int from, int to, long cents) {}
+
+    static final class Bank implements StateMachine<Transfer, Long> {
+        private final TreeMap<Integer, Long> accounts = new TreeMap<>();
+        private long transfers;
+        private volatile boolean saveFails;
+
+        @Override
+        public Long apply(Transfer transfer, ApplyContext context) {
+            accounts.put(transfer.from, accounts.getOrDefault(transfer.from, 1000L) - transfer.cents);
+            accounts.put(transfer.to, accounts.getOrDefault(transfer.to, 1000L) + transfer.cents);
+            return ++transfers;
+        }
+
+        long total() {
+            return IntStream.range(0, ACCOUNTS)
+                    .mapToLong(id -> accounts.getOrDefault(id, 1000L))
+                    .sum();
+        }
+
+        @Override
+        public void save(SnapshotOut out) {
+            if (saveFails) {
+                throw new IllegalStateException("planted");
+            }
+            out.value("transfers", Long.class, transfers);
+            out.entries("accounts", Integer.class, Long.class, accounts);
+        }
+
+        @Override
+        public void load(SnapshotIn in) {
+            transfers = in.value("transfers", Long.class);
+            accounts.clear();
+            in.entries("accounts", Integer.class, Long.class, accounts);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.parallelStream().forEach(MusterNode::close);
+        nodes.clear();
+    }
+
+    private MusterNode.Builder alone(String data) {
+        return MusterNode.builder()
+                .preset(Preset.TESTING)
+                .nodeId("n1")
+                .port(0)
+                .dataDirectory(directory.resolve(data))
+                .property("muster.log.segment-size", "2MiB")
+                .property("muster.limits.command-size", "256KiB")
+                .property("muster.leadership.transfer-on-stop", "false")
+                .group("default", new Bank())
+                .kind("bank", Bank::new);
+    }
+
+    private MusterNode.Builder member(String cluster, int number) {
+        String peers = "n1=" + ports.address(0) + ",n2=" + ports.address(1) + ",n3=" + ports.address(2);
+        return alone(cluster + number)
+                .nodeId("n" + number)
+                .peers(peers)
+                .port(Integer.parseInt(ports.address(number - 1).substring("127.0.0.1:".length())));
+    }
+
+    private MusterNode start(MusterNode.Builder builder) {
+        nodes.add(builder.start());
+        return nodes.getLast();
+    }
+
+    private static long transfer(MusterNode node, String group, int seed) {
+        return node.group(group).write(new Transfer(seed % ACCOUNTS, seed * 7 % ACCOUNTS, seed), TIMEOUT);
+    }
+
+    private static long read(MusterNode node, String name, ToLongFunction<Bank> query) {
+        Group group = node.group(name);
+        return group.read(Consistency.LINEARIZABLE, TIMEOUT, () -> query.applyAsLong(group.machine(Bank.class)));
+    }
+
+    private Backup restore(String data, byte[] backup) {
+        return DataDirectory.at(directory.resolve(data)).restore(new ByteArrayInputStream(backup));
+    }
+
+    private byte[] backupOfOneTransfer() {
+        MusterNode node = start(alone("source"));
+        transfer(node, "default", 1);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        node.administration().backup(out, TIMEOUT);
+        stop();
+        return out.toByteArray();
+    }
+
+    private void awaitThreeVoters(String group) {
+        Await.until("three voters in " + group, () -> nodes.stream()
+                .allMatch(node -> node.groups().contains(group)
+                        && node.glance(group).ready()
+                        && node.glance(group).members().stream()
+                                        .filter(member -> member.role() == Member.Role.VOTER)
+                                        .count()
+                                == 3));
+    }
+
+    private static void assertFails(BackupException.Reason reason, String text, Executable call) {
+        BackupException failure = assertThrows(BackupException.class, call);
+        assertEquals(reason, failure.reason(), failure::getMessage);
+        assertTrue(failure.getMessage().contains(text), failure::getMessage);
+    }
+
+    @Test
+    void aFollowersBackupUnderLoadRestoresToAFreshClusterOfThree() {
+        IntStream.rangeClosed(1, 3).forEach(number -> start(member("old", number)));
+        MusterNode first = nodes.getFirst();
+        first.awaitLeader(TIMEOUT);
+        first.administration().createGroup("tenant", "bank", TIMEOUT);
+        transfer(first, "tenant", 1);
+        AtomicLong acknowledged = new AtomicLong();
+        AtomicBoolean loaded = new AtomicBoolean(true);
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 1; loaded.get(); i++) {
+                        acknowledged.set(transfer(first, "default", i));
+                    }
+                },
+                task -> new Thread(task).start());
+        Await.until("load", () -> acknowledged.get() > 100);
+        MusterNode follower =
+                nodes.stream().filter(node -> !node.isLeader()).findFirst().orElseThrow();
+        long before = acknowledged.get();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Backup backup = follower.administration().backup(out, TIMEOUT);
+        loaded.set(false);
+        load.join();
+        long oldTerm = first.status().term();
+        stop();
+
+        assertEquals(out.size(), backup.bytes());
+        assertEquals(backup, restore("new1", out.toByteArray()));
+        IntStream.rangeClosed(1, 3).forEach(number -> start(member("new", number)));
+        awaitThreeVoters("default");
+        awaitThreeVoters("tenant");
+        nodes.removeFirst().close();
+        for (MusterNode node : nodes) {
+            long transfers = transfer(node, "default", 3);
+            assertTrue(transfers > before, transfers + " transfers, acknowledged were " + before);
+            assertEquals(ACCOUNTS * 1000L, read(node, "default", Bank::total));
+            assertTrue(node.status().term() > oldTerm);
+        }
+        assertEquals(2, transfer(nodes.getFirst(), "tenant", 2));
+    }
+
+    @Test
+    void everyFlippedByteAndEveryCutIsRefusedAndChangesNothing() {
+        byte[] whole = backupOfOneTransfer();
+        assertEquals(
+                List.of("default", "muster-groups"),
+                Backup.verify(new ByteArrayInputStream(whole)).groups().stream()
+                        .map(Backup.Part::name)
+                        .toList());
+        for (int at = 0; at < whole.length; at++) {
+            byte[] flipped = whole.clone();
+            flipped[at] ^= (byte) (1 << at % 8);
+            for (byte[] bad : List.of(flipped, Arrays.copyOf(whole, at))) {
+                assertFails(
+                        BackupException.Reason.DAMAGED,
+                        "unusable",
+                        () -> BackupFormat.verify(new ByteArrayInputStream(bad), OutputStream.nullOutputStream()));
+            }
+        }
+        assertFails(
+                BackupException.Reason.DAMAGED,
+                "too early",
+                () -> restore("new/data", Arrays.copyOf(whole, whole.length - 1)));
+        assertFails(
+                BackupException.Reason.DAMAGED,
+                "more bytes",
+                () -> restore("new/data", Arrays.copyOf(whole, whole.length + 1)));
+        assertFalse(Files.exists(directory.resolve("new")));
+        assertFails(BackupException.Reason.REFUSED, "not empty", () -> restore("source", whole));
+    }
+
+    @Test
+    void theNextStartCompletesAnInterruptedRestore() throws IOException {
+        byte[] backup = backupOfOneTransfer();
+        restore("new", backup);
+        Path blocker = Files.createFile(directory.resolve("new/snap"));
+        assertThrows(BackupException.class, () -> start(alone("new").nodeId("other")));
+        Files.delete(blocker);
+        assertEquals(2, transfer(start(alone("new").nodeId("other")), "default", 2));
+        stop();
+        assertEquals(3, transfer(start(alone("new").nodeId("other")), "default", 3));
+    }
+
+    @Test
+    void aRestoreThatWouldMakeASecondClusterDoesNotStart() {
+        byte[] backup = backupOfOneTransfer();
+        restore("new1", backup);
+        restore("new2", backup);
+        assertFails(BackupException.Reason.REFUSED, "only 'n1'", () -> start(member("new", 2)));
+        start(member("new", 3));
+        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> start(member("new", 1)));
+        stop();
+
+        assertEquals(2, transfer(start(member("new", 1)), "default", 2));
+        MusterNode empty = start(member("new", 3));
+        Await.until(
+                "the empty cluster is rejected",
+                () -> String.valueOf(empty.glance("default").reason()).contains("MUSTER-0323"));
+    }
+
+    @Test
+    @Tag("deep")
+    void nodesThatAreToldToJoinWaitForTheRestoredOne() {
+        restore("new1", backupOfOneTransfer());
+        for (int number = 3; number > 0; number--) {
+            start(member("new", number).property("muster.bootstrap.join", "true"));
+        }
+        Await.until("all have a cluster", () -> nodes.stream()
+                .allMatch(node -> node.glance("default").ready()));
+        awaitThreeVoters("default");
+        assertEquals(2, transfer(nodes.getFirst(), "default", 2));
+    }
+
+    @Test
+    void aDirectoryKeepsTheNewestBackupsAndAFailureDeletesNone() throws IOException {
+        MusterNode node = start(alone("source"));
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        Path foreign = Files.createFile(backups.resolve("a-note.txt"));
+        List<Path> written = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) {
+            transfer(node, "default", i);
+            written.add(node.administration().backup(backups, 2, TIMEOUT));
+        }
+        transfer(node, "default", 4);
+        Bank bank = node.group("default").machine(Bank.class);
+        bank.saveFails = true;
+        assertFails(BackupException.Reason.FAILED, "planted", () -> node.administration()
+                .backup(backups, 1, TIMEOUT));
+        try (Stream<Path> files = Files.list(backups)) {
+            assertEquals(
+                    List.of(foreign, written.get(1), written.get(2)),
+                    files.sorted().toList());
+        }
+        bank.saveFails = false;
+        long taken = node.metrics().get("muster_snapshot_total{outcome=\"taken\"}");
+        node.administration().snapshot("default", TIMEOUT);
+        node.administration().snapshot("default", TIMEOUT);
+        assertEquals(taken + 1, node.metrics().get("muster_snapshot_total{outcome=\"taken\"}"));
+    }
+
+    @Test
+    void aGroupWithoutSnapshotsIsNamedBeforeAnyByteIsWritten() {
+        MusterNode node = start(alone("source").handler("raw", (command, context) -> command));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        assertFails(BackupException.Reason.REFUSED, "group 'raw'", () -> node.administration()
+                .backup(out, TIMEOUT));
+        assertEquals(0, out.size());
+    }
+}
