@@ -58,6 +58,7 @@
     <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
+    <opentelemetry.version>1.62.0</opentelemetry.version>
     <helidon.version>4.3.0</helidon.version>
 
     <!-- Libraries of the tests. -->

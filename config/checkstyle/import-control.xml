@@ -202,6 +202,7 @@
     </subpackage>
     <subpackage name="metrics">
       <allow pkg="org.eclipse.microprofile.metrics"/>
+      <allow pkg="io.opentelemetry"/>
     </subpackage>
     <subpackage name="rest">
       <allow pkg="jakarta.ws.rs"/>

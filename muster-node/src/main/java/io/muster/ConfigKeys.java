@@ -456,6 +456,7 @@ public final class ConfigKeys {
     /** Returns the keys that have no component in {@link MusterConfig}, whose constructor must not change. */
     static List<Key> extra() {
         List<Key> keys = new ArrayList<>();
+        keys.add(TelemetryKeys.SAMPLE_EVERY);
         keys.addAll(ServiceKeys.ALL);
         return keys;
     }

@@ -4,6 +4,7 @@ import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import io.muster.spi.Telemetry;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -265,6 +266,11 @@ public final class MusterNode implements AutoCloseable {
      */
     public SortedMap<String, Long> metrics() {
         return running.metrics();
+    }
+
+    /** {@return the interface for adding metrics and spans to those of this node} */
+    public Telemetry telemetry() {
+        return running.telemetry();
     }
 
     /**

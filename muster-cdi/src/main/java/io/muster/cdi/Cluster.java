@@ -4,6 +4,7 @@ import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Conditions;
 import io.muster.Member;
+import io.muster.spi.Telemetry;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -64,6 +65,11 @@ public interface Cluster {
      * {@code muster_write_total{outcome="ok"}}.
      */
     SortedMap<String, Long> metrics();
+
+    /** Returns the interface for adding metrics and spans to those of this node. */
+    default Telemetry telemetry() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
+    }
 
     /** Returns the operations that change membership and leadership. */
     Administration administration();

@@ -111,7 +111,10 @@ class ClusterIT {
         bank(one, other);
         badInput(one);
         assertEquals(200, one.http().get("/health/live").code());
-        assertTrue(one.http().get("/metrics").body().contains("muster_raft_term"));
+        String metrics = one.http().get("/metrics").body();
+        assertTrue(metrics.contains("muster_raft_term"));
+        assertTrue(metrics.contains("# TYPE muster_log_syncs_total counter"), metrics);
+        assertTrue(metrics.contains("muster_commit_latency_microseconds_bucket{le="), metrics);
     }
 
     private static void bank(NodeProcess one, NodeProcess other) {

@@ -228,7 +228,18 @@ public final class Envelope {
      * @throws MalformedEnvelopeException if it is none
      */
     public static CommandId commandId(byte[] envelope) {
-        ByteBuffer in = ByteBuffer.wrap(envelope);
+        return commandId(Payload.wrap(envelope));
+    }
+
+    /**
+     * Returns the id of the call in a COMMAND entry.
+     *
+     * @param envelope the payload of the entry
+     * @return id of the logical call
+     * @throws MalformedEnvelopeException if it is no envelope
+     */
+    public static CommandId commandId(Payload envelope) {
+        ByteBuffer in = envelope.asBuffer();
         head(in, COMMAND);
         return id(in);
     }

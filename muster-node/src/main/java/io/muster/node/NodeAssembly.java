@@ -60,6 +60,7 @@ import io.muster.node.storage.StagedBackup;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import io.muster.spi.Telemetry;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
@@ -98,7 +99,7 @@ public final class NodeAssembly {
     private final @Nullable ClassLoader classLoader;
     private final RandomGenerator random;
     private final NodeHealth health = new NodeHealth();
-    private final NodeMetrics metrics = new NodeMetrics();
+    private final NodeMetrics metrics;
     private final NodeRequests requests = new NodeRequests();
     private final EventHub events;
     private final CallLimiter admission;
@@ -121,6 +122,7 @@ public final class NodeAssembly {
             NodeEnvironment environment,
             Storage kept) {
         this.config = config;
+        this.metrics = new NodeMetrics(config);
         this.handlers = new LinkedHashMap<>(handlers);
         this.kinds = kinds;
         this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
@@ -150,6 +152,10 @@ public final class NodeAssembly {
 
     NodeRequests requests() {
         return requests;
+    }
+
+    Telemetry telemetry() {
+        return metrics.telemetry();
     }
 
     EventHub events() {
@@ -426,7 +432,10 @@ public final class NodeAssembly {
         MusterConfig.Snapshots how = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, metrics);
         LogMaintenance keeper = new LogMaintenance(storage, health, diskMonitor);
-        LogWriter writer = new LogWriter(log, loop.events(), keeper.bell()::wake, health::room);
+        LogWriter writer =
+                new LogWriter(log, loop.events(), keeper.bell()::wake, health::room, fsync -> metrics.telemetry()
+                        .fsync()
+                        .time(environment::nanoTime, fsync));
         SnapshotEvents news = new SnapshotEvents(loop.events(), loop.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(), SnapshotWorker.pace(how.throttle()), random.nextLong() >>> 2, news);

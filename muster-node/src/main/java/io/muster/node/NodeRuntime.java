@@ -21,6 +21,7 @@ import io.muster.node.state.Applier;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
+import io.muster.spi.Telemetry;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -142,6 +143,11 @@ final class NodeRuntime implements RunningNode {
     @Override
     public SortedMap<String, Long> metrics() {
         return metrics.collect();
+    }
+
+    @Override
+    public Telemetry telemetry() {
+        return parts.counters().telemetry();
     }
 
     @Override

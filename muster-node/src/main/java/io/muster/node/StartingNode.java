@@ -26,6 +26,7 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.spi.RunningNode;
+import io.muster.spi.Telemetry;
 import io.muster.transport.Transport;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -219,6 +220,11 @@ final class StartingNode implements RunningNode {
     public SortedMap<String, Long> metrics() {
         RunningNode node = opened;
         return node == null ? new TreeMap<>() : node.metrics();
+    }
+
+    @Override
+    public Telemetry telemetry() {
+        return assembly.telemetry();
     }
 
     /** Only now, when whoever hears of it and asks this node gets the answers of the other one. */

@@ -105,6 +105,11 @@ public interface RunningNode extends AutoCloseable {
      */
     SortedMap<String, Long> metrics();
 
+    /** {@return the interface for adding metrics and spans to those of this node} */
+    default Telemetry telemetry() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
+    }
+
     /**
      * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes
      * it. Further calls have no effect.

@@ -6,6 +6,7 @@ import io.muster.Conditions;
 import io.muster.MusterNode;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Leadership;
+import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -68,6 +69,11 @@ final class ClusterView {
         @Override
         public SortedMap<String, Long> metrics() {
             return node.get().metrics();
+        }
+
+        @Override
+        public Telemetry telemetry() {
+            return node.get().telemetry();
         }
     }
 

@@ -32,6 +32,7 @@ final class OptionalBeans {
                         "io.muster.cdi.rest.SessionFilter",
                         "io.muster.cdi.rest.StatusResource"));
         BY_API.put("org.eclipse.microprofile.metrics.MetricRegistry", List.of("io.muster.cdi.metrics.NodeGauges"));
+        BY_API.put("io.opentelemetry.api.OpenTelemetry", List.of("io.muster.cdi.metrics.OpenTelemetryBinding"));
     }
 
     private OptionalBeans() {}

@@ -1,7 +1,6 @@
 package io.muster.cdi.metrics;
 
 import io.muster.ClusterEvent;
-import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -11,24 +10,31 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.interceptor.Interceptor;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricID;
 import org.eclipse.microprofile.metrics.MetricRegistry;
+import org.eclipse.microprofile.metrics.Tag;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the node's metrics as MicroProfile Metrics gauges. Values are computed only when metrics are read. A gauge
- * reads -1 while the node is not running.
+ * Publishes the node's metrics through MicroProfile Metrics: names that end in {@code _total} as counters, the others
+ * as gauges. A gauge reads -1 while the node is not running.
  *
- * <p>The set of names changes only when the node discovers its cluster and when a group is created or deleted. Events
- * announce these changes, so no polling is needed.
+ * <p>The gauges of one scrape share one collection. The API has no counter with a callback, so each collection
+ * advances the counters, and a timer collects every second. The timer also finds metrics that were added.
  */
 @ApplicationScoped
 public class NodeGauges {
     /** Right after the node has started, and before observers of the application, whose failure ends an event. */
     private static final int EARLY = Interceptor.Priority.LIBRARY_BEFORE + 10;
+
+    /** How long the gauges share one collection. */
+    private static final long SCRAPE_NANOS = 250_000_000L;
 
     private final Cluster cluster;
     /** Several runtimes have several registries; where there is none to choose, nothing is registered. */
@@ -37,6 +43,11 @@ public class NodeGauges {
     private @Nullable MetricRegistry registry;
 
     private final Set<String> registered = new TreeSet<>();
+    private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+    private final Object scrapeLock = new Object();
+    private Map<String, Long> scraped = Map.of();
+    private long scrapedAt;
+    private @Nullable MetricPoller poller;
     /** Events may still come while the application stops, and must leave nothing behind. */
     private boolean ended;
 
@@ -55,7 +66,10 @@ public class NodeGauges {
 
     synchronized void begin(@Observes @Priority(EARLY) @Initialized(ApplicationScoped.class) Object event) {
         registry = registries.isResolvable() ? registries.get() : null;
-        follow();
+        if (registry != null) {
+            follow();
+            poller = new MetricPoller(this::follow);
+        }
     }
 
     void hear(@Observes @Priority(EARLY) ClusterEvent event) {
@@ -68,12 +82,17 @@ public class NodeGauges {
 
     synchronized void end(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
         ended = true;
+        if (poller != null) {
+            poller.close();
+        }
         keep(Set.of());
     }
 
     private synchronized void follow() {
-        if (!ended) {
-            keep(names());
+        if (!ended && registry != null) {
+            Map<String, Long> values = MetricPoller.collect(cluster);
+            keep(values.keySet());
+            advance(values);
         }
     }
 
@@ -84,34 +103,47 @@ public class NodeGauges {
             return;
         }
         registered.removeIf(name -> !names.contains(name) && remove(known, MetricName.of(name)));
+        counters.keySet().retainAll(names);
         for (String name : names) {
             if (registered.add(name)) {
                 MetricName parsed = MetricName.of(name);
                 Metadata metadata = Metadata.builder().withName(parsed.name()).build();
-                known.gauge(metadata, cluster, view -> value(view, name), parsed.tagArray());
+                if (parsed.isCounter()) {
+                    counters.put(name, known.counter(metadata, tags(parsed)));
+                } else {
+                    known.gauge(metadata, cluster, view -> value(name), tags(parsed));
+                }
             }
         }
     }
 
     private static boolean remove(MetricRegistry registry, MetricName gone) {
-        registry.remove(new MetricID(gone.name(), gone.tagArray()));
+        registry.remove(new MetricID(gone.name(), tags(gone)));
         return true;
     }
 
-    private Set<String> names() {
-        try {
-            return cluster.metrics().keySet();
-        } catch (NotReadyException e) {
-            // The start of the node has failed, and with it the deployment.
-            return Set.of();
+    private static Tag[] tags(MetricName name) {
+        return name.labels().entrySet().stream()
+                .map(label -> new Tag(label.getKey(), label.getValue()))
+                .toArray(Tag[]::new);
+    }
+
+    /** Does not lock this bean: a scrape may hold a lock of the registry, which {@link #keep} needs. */
+    private double value(String name) {
+        synchronized (scrapeLock) {
+            if (scraped.isEmpty() || System.nanoTime() - scrapedAt > SCRAPE_NANOS) {
+                scraped = MetricPoller.collect(cluster);
+                scrapedAt = System.nanoTime();
+                advance(scraped);
+            }
+            return scraped.getOrDefault(name, -1L);
         }
     }
 
-    private static double value(Cluster cluster, String name) {
-        try {
-            return cluster.metrics().getOrDefault(name, -1L);
-        } catch (NotReadyException e) {
-            return -1;
+    private void advance(Map<String, Long> values) {
+        synchronized (scrapeLock) {
+            counters.forEach(
+                    (name, counter) -> counter.inc(Math.max(0, values.getOrDefault(name, 0L) - counter.getCount())));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.muster.cdi.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MetricNameTest {
@@ -13,13 +14,11 @@ class MetricNameTest {
         assertEquals("muster_read_total", name.name());
         assertEquals(
                 List.of("consistency=local", "group=default"),
-                name.tags().stream()
-                        .map(tag -> tag.getTagName() + "=" + tag.getTagValue())
-                        .toList());
+                name.labels().entrySet().stream().map(Object::toString).toList());
     }
 
     @Test
     void nameWithoutLabelsStaysAsItIs() {
-        assertEquals(new MetricName("muster_ready", List.of()), MetricName.of("muster_ready"));
+        assertEquals(new MetricName("muster_ready", Map.of()), MetricName.of("muster_ready"));
     }
 }

@@ -38,8 +38,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Gauge;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricID;
@@ -56,6 +58,7 @@ class NodeGaugesTest {
     @ApplicationScoped
     public static class Page {
         private final Map<MetricID, Gauge<Number>> gauges = new ConcurrentSkipListMap<>();
+        private final Map<MetricID, Counter> counters = new ConcurrentSkipListMap<>();
         private final BlockingQueue<ClusterEvent> heard = new LinkedBlockingQueue<>();
 
         @Inject
@@ -85,7 +88,11 @@ class NodeGaugesTest {
                     new Class<?>[] {MetricRegistry.class},
                     (self, method, given) -> switch (method.getName()) {
                         case "gauge" -> add((Metadata) given[0], given[1], (Function<?, ?>) given[2], (Tag[]) given[3]);
-                        case "remove" -> gauges.remove((MetricID) given[0]) != null;
+                        case "counter" ->
+                            counters.computeIfAbsent(
+                                    new MetricID(((Metadata) given[0]).getName(), (Tag[]) given[1]), id -> new Count());
+                        case "remove" ->
+                            gauges.remove((MetricID) given[0]) != null || counters.remove((MetricID) given[0]) != null;
                         default -> throw new UnsupportedOperationException(method.toString());
                     });
         }
@@ -106,6 +113,10 @@ class NodeGaugesTest {
             events.fire(new ClusterEvent.GroupBegun("late", 1, "n1", "till"));
         }
 
+        Map<MetricID, Counter> counters() {
+            return counters;
+        }
+
         Map<MetricID, Gauge<Number>> gauges() {
             return gauges;
         }
@@ -116,6 +127,25 @@ class NodeGaugesTest {
                 event = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 assertTrue(event != null, () -> "no " + type);
             } while (!type.isInstance(event));
+        }
+    }
+
+    private static final class Count implements Counter {
+        private final AtomicLong count = new AtomicLong();
+
+        @Override
+        public void inc() {
+            inc(1);
+        }
+
+        @Override
+        public void inc(long amount) {
+            count.addAndGet(amount);
+        }
+
+        @Override
+        public long getCount() {
+            return count.get();
         }
     }
 
@@ -171,6 +201,12 @@ class NodeGaugesTest {
                 .kind("till", Till::new)
                 .start();
 
+        private final ThreadLocal<Integer> collections = ThreadLocal.withInitial(() -> 0);
+
+        int collectionsOnThisThread() {
+            return collections.get();
+        }
+
         /** Counts. */
         static final class Till implements StateMachine<Long, Long> {
             private long cents;
@@ -219,6 +255,7 @@ class NodeGaugesTest {
 
         @Override
         public SortedMap<String, Long> metrics() {
+            collections.set(collections.get() + 1);
             return node.metrics();
         }
 
@@ -253,5 +290,27 @@ class NodeGaugesTest {
             assertTrue(value(gauges, term("default")).longValue() >= 0);
         }
         assertEquals(Map.of(), gauges, "nothing is left behind, whatever comes late");
+    }
+
+    @Test
+    void aScrapeCollectsOnceAndCountersAreCounters() {
+        try (WeldContainer application = new Weld("scrape")
+                .disableDiscovery()
+                .addBeanClasses(NodeGauges.class, Page.class, Tenants.class)
+                .initialize()) {
+            Page page = application.select(Page.class).get();
+            Tenants tenants = application.select(Tenants.class).get();
+            tenants.administration().createGroup("tenant-7", "till", PATIENCE);
+            int before = tenants.collectionsOnThisThread();
+            page.gauges().values().forEach(Gauge::getValue);
+            assertEquals(before + 1, tenants.collectionsOnThisThread());
+            assertEquals(
+                    1,
+                    page.counters()
+                            .get(new MetricID("muster_raft_proposals_total", new Tag("outcome", "applied")))
+                            .getCount());
+            assertTrue(
+                    page.gauges().keySet().stream().noneMatch(id -> id.getName().endsWith("_total")));
+        }
     }
 }

@@ -32,6 +32,7 @@ import io.muster.raft.EntryKind;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.Tracer;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -147,6 +148,16 @@ public final class GroupHandle implements Group, AsyncReads {
 
     private Submitted write(byte[] command, WriteOptions options, Entry entry) {
         Name named = name(options.commandId());
+        Tracer.Span span = metrics.telemetry().startWrite("muster.write", name, named.id, 0);
+        Submitted call = send(command, options, entry, named);
+        if (span != null) {
+            var unused = call.future.whenComplete(
+                    (result, failure) -> span.end(failure == null ? null : failure.getMessage()));
+        }
+        return call;
+    }
+
+    private Submitted send(byte[] command, WriteOptions options, Entry entry, Name named) {
         MusterException refusal = fault(command, named.id, entry);
         if (refusal != null) {
             return refused(named, refusal);

@@ -1,6 +1,8 @@
 package io.muster.node.env;
 
+import io.muster.ConfigKeys;
 import io.muster.Consistency;
+import io.muster.MusterConfig;
 import io.muster.Outcome;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -32,10 +34,28 @@ public final class NodeMetrics {
 
     private volatile long diskFree = -1;
 
+    private final NodeTelemetry telemetry;
+
+    /** Creates metrics whose telemetry traces no writes. */
     public NodeMetrics() {
+        this(new NodeTelemetry("", 0));
+    }
+
+    public NodeMetrics(MusterConfig config) {
+        this(new NodeTelemetry(
+                config.node().id(),
+                config.number(ConfigKeys.named("muster.tracing.sample-every")).orElseThrow()));
+    }
+
+    private NodeMetrics(NodeTelemetry telemetry) {
+        this.telemetry = telemetry;
         for (Consistency level : Consistency.values()) {
             reads.put(level, new LongAdder());
         }
+    }
+
+    public NodeTelemetry telemetry() {
+        return telemetry;
     }
 
     public void written() {
@@ -107,6 +127,7 @@ public final class NodeMetrics {
     /** All counters now. */
     public Map<String, Long> values() {
         Map<String, Long> values = new TreeMap<>();
+        telemetry.addTo(values);
         values.put("muster_raft_proposals_total{outcome=\"applied\"}", written.sum());
         values.put("muster_raft_proposals_total{outcome=\"definite\"}", definite.sum());
         values.put("muster_raft_proposals_total{outcome=\"unknown\"}", unknown.sum());

@@ -92,6 +92,9 @@ public record GroupFactory(
                     node.metrics(),
                     environment::nanoTime));
         }
+        long replayed = restored.terms().lastIndex();
+        state.traceWith(entry ->
+                entry.index() <= replayed ? null : node.metrics().telemetry().startWrite("muster.apply", name, entry));
         GroupContext groupContext = new GroupContext(
                 id,
                 name,

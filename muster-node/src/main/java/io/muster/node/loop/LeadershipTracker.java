@@ -14,6 +14,7 @@ final class LeadershipTracker {
     private final GroupContext group;
     private final LeaderPlacement placement;
     private final String self;
+    private final CommitTimer commits;
 
     private long leader;
     private long term;
@@ -26,6 +27,7 @@ final class LeadershipTracker {
     LeadershipTracker(GroupContext group, LeaderPlacement placement) {
         this.group = group;
         this.placement = placement;
+        this.commits = new CommitTimer(group);
         this.self = group.node().config().node().id();
     }
 
@@ -48,8 +50,9 @@ final class LeadershipTracker {
     }
 
     void onWrite(Write write) {
-        if (ledTerm != 0 && ledFrom == 0 && write instanceof Write.Append append) {
-            ledFrom = append.entries().get(0).index();
+        if (ledTerm != 0 && write instanceof Write.Append append) {
+            ledFrom = ledFrom == 0 ? append.entries().get(0).index() : ledFrom;
+            commits.appended(append.entries());
         }
     }
 
@@ -84,6 +87,7 @@ final class LeadershipTracker {
     }
 
     void onCommit(long commit) {
+        commits.committed(commit);
         // A witness leads only until it can transfer leadership to a node with state.
         if (ledTerm != 0
                 && !acquired
@@ -97,6 +101,7 @@ final class LeadershipTracker {
 
     /** Reports the loss of an acquired leadership. */
     void release() {
+        commits.leadershipEnded();
         if (acquired) {
             acquired = false;
             group.events().publish(new ClusterEvent.LeadershipLost(group.name(), ledTerm, self));

@@ -161,7 +161,9 @@ public final class Applier implements Duty {
     private boolean apply(ApplyTask.Entries task) {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
+        long began = applyProgress.now();
         Applied[] results = task.state.apply(fresh, applyProgress::beat);
+        metrics.telemetry().apply().record(applyProgress.now() - began);
         metrics.applied(results.length);
         List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);
         for (int i = 0; i < results.length; i++) {

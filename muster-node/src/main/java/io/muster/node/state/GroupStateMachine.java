@@ -24,6 +24,7 @@ import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
+import io.muster.spi.Tracer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long leapt;
+    private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
     // why the state is of no use any more: an apply or a restore that has failed has left it half done
     private @Nullable String spoilt;
@@ -124,7 +127,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 for (int i = from; i < to; i++) {
                     beat.run();
                     Entry entry = entries.get(i);
-                    results[i] = state.apply(entry);
+                    results[i] = applyTraced(entry);
                     // Batches differ between replicas, so no command may see an interrupt left by another.
                     Thread.interrupted();
                     last = entry.id();
@@ -146,6 +149,25 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             published.clear();
         }
         return results;
+    }
+
+    private Applied applyTraced(Entry entry) {
+        Tracer.Span span = spans.apply(entry);
+        String error = "the replica has halted";
+        try {
+            Applied result = state.apply(entry);
+            error = null;
+            return result;
+        } finally {
+            if (span != null) {
+                span.end(error);
+            }
+        }
+    }
+
+    /** Sets what starts the span of an entry, or returns null for none; before the first entry. */
+    public void traceWith(Function<Entry, Tracer.@Nullable Span> starter) {
+        spans = starter;
     }
 
     private void collectNotices() {

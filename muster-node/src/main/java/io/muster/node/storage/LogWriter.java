@@ -40,6 +40,7 @@ public final class LogWriter implements Duty {
     private final Mailbox<LoopEvent> loop;
     private final Runnable onSegment;
     private final Consumer<LogSpace> onRoom;
+    private final Consumer<Runnable> timer;
     private final WakeSignal bell = new WakeSignal();
     private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, bell);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
@@ -61,6 +62,17 @@ public final class LogWriter implements Duty {
      * @param onRoom told when the log has more or less room than before
      */
     public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onRoom) {
+        this(log, loop, onSegment, onRoom, Runnable::run);
+    }
+
+    /** Takes over a log, and runs each fsync of a batch through a timer. */
+    public LogWriter(
+            LogStore log,
+            Mailbox<LoopEvent> loop,
+            Runnable onSegment,
+            Consumer<LogSpace> onRoom,
+            Consumer<Runnable> timer) {
+        this.timer = timer;
         this.log = log;
         this.loop = loop;
         this.onSegment = onSegment;
@@ -162,7 +174,7 @@ public final class LogWriter implements Duty {
     }
 
     private void force(long nowNanos) {
-        log.force();
+        timer.accept(log::force);
         lastWrite = nowNanos;
         unproven = true;
     }

@@ -8,6 +8,7 @@ import io.muster.Group;
 import io.muster.Host;
 import io.muster.Requests;
 import io.muster.spi.RunningNode;
+import io.muster.spi.Telemetry;
 import io.muster.testing.sim.SimNode;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +103,11 @@ final class WatchedNode implements RunningNode {
     @Override
     public SortedMap<String, Long> metrics() {
         return node.metrics();
+    }
+
+    @Override
+    public Telemetry telemetry() {
+        return node.telemetry();
     }
 
     /** Stops in order, unless the machine has crashed meanwhile: then there is nobody left to stop. */

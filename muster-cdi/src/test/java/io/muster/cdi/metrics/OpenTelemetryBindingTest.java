@@ -1,0 +1,128 @@
+package io.muster.cdi.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.Cluster;
+import io.muster.cdi.Container;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Write;
+import io.muster.spi.Telemetry;
+import io.muster.spi.Tracer;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.metrics.SdkMeterProvider;
+import io.opentelemetry.sdk.metrics.data.MetricData;
+import io.opentelemetry.sdk.metrics.data.MetricDataType;
+import io.opentelemetry.sdk.testing.exporter.InMemoryMetricReader;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class OpenTelemetryBindingTest {
+    @Replicated
+    public static class Tally {
+        private long count;
+
+        @Write
+        public long add() {
+            return ++count;
+        }
+    }
+
+    @Singleton
+    public static class Library {
+        final InMemorySpanExporter spans = InMemorySpanExporter.create();
+        final InMemoryMetricReader metrics = InMemoryMetricReader.create();
+        final OpenTelemetrySdk sdk = OpenTelemetrySdk.builder()
+                .setTracerProvider(SdkTracerProvider.builder()
+                        .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                        .build())
+                .setMeterProvider(
+                        SdkMeterProvider.builder().registerMetricReader(metrics).build())
+                .build();
+
+        @Produces
+        OpenTelemetry library() {
+            return sdk;
+        }
+
+        Map<String, SpanData> spans() {
+            return spans.getFinishedSpanItems().stream().collect(Collectors.toMap(SpanData::getName, span -> span));
+        }
+
+        Map<String, MetricData> metrics() {
+            return metrics.collectAllMetrics().stream().collect(Collectors.toMap(MetricData::getName, data -> data));
+        }
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(deadline - System.nanoTime() > 0, "timed out");
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    @Test
+    void aWriteIsOneTraceThatLinksToItsRequestAndMetricsHaveTheirTypes() {
+        try (Container application = Container.of(Tally.class, Library.class)) {
+            Library library = application.get(Library.class);
+            Telemetry telemetry = application.get(Cluster.class).telemetry();
+            telemetry.counter("orders_total{shop=\"a\"}").add(3);
+            Tracer.Span step = telemetry.tracer().start("workflow/7", "step", Map.of());
+            Runnable leave = step.activate();
+            application.get(Tally.class).add();
+            leave.run();
+            step.end("planted");
+            telemetry.tracer().start("workflow/7", "next step", Map.of()).end(null);
+
+            await(() -> library.spans().size() == 5);
+            Map<String, SpanData> spans = library.spans();
+            SpanData write = spans.get("muster.write");
+            assertEquals(write.getTraceId(), spans.get("muster.commit").getTraceId());
+            assertEquals(write.getTraceId(), spans.get("muster.apply").getTraceId());
+            assertEquals(
+                    spans.get("step").getSpanContext(),
+                    write.getLinks().getFirst().getSpanContext());
+            assertEquals(spans.get("step").getTraceId(), spans.get("next step").getTraceId());
+            assertNotEquals(write.getTraceId(), spans.get("step").getTraceId());
+            assertEquals(StatusCode.ERROR, spans.get("step").getStatus().getStatusCode());
+
+            await(() -> library.metrics().containsKey("orders_total"));
+            Map<String, MetricData> metrics = library.metrics();
+            assertTrue(
+                    metrics.get("muster_raft_proposals_total").getLongSumData().isMonotonic());
+            assertEquals(
+                    3,
+                    metrics.get("orders_total")
+                            .getLongSumData()
+                            .getPoints()
+                            .iterator()
+                            .next()
+                            .getValue());
+            assertEquals(
+                    MetricDataType.LONG_GAUGE, metrics.get("muster_raft_term").getType());
+            for (String kind : List.of("commit", "fsync", "apply")) {
+                var point = metrics.get("muster_" + kind + "_latency_microseconds")
+                        .getHistogramData()
+                        .getPoints()
+                        .iterator()
+                        .next();
+                assertEquals(telemetry.buckets().size(), point.getBoundaries().size());
+            }
+        }
+    }
+}

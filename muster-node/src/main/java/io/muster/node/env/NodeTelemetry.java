@@ -1,0 +1,196 @@
+package io.muster.node.env;
+
+import io.muster.CommandId;
+import io.muster.apply.Envelope;
+import io.muster.apply.MalformedEnvelopeException;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.spi.Telemetry;
+import io.muster.spi.Tracer;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The histograms, added metrics and spans of one node. Thread-safe.
+ *
+ * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
+ */
+public final class NodeTelemetry implements Telemetry {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final int ADDED_MAX = 10_000;
+    private static final String LABEL = "[a-zA-Z_]\\w*=\"[^\"\\\\\\n]*\"";
+    private static final Pattern NAME = Pattern.compile("([a-zA-Z_]\\w*)(\\{" + LABEL + "(," + LABEL + ")*})?");
+
+    private final LatencyHistogram commit = new LatencyHistogram("muster_commit_latency_microseconds", this::sample);
+    private final LatencyHistogram fsync = new LatencyHistogram("muster_fsync_latency_microseconds", this::sample);
+    private final LatencyHistogram apply = new LatencyHistogram("muster_apply_latency_microseconds", this::sample);
+    private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
+    private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private final String node;
+    private final long sampleEvery;
+    private volatile Tracer spans = Tracer.NONE;
+    private volatile ObjLongConsumer<String> latencies = (name, micros) -> {};
+
+    NodeTelemetry(String node, long sampleEvery) {
+        this.node = node;
+        this.sampleEvery = sampleEvery;
+    }
+
+    public LatencyHistogram commit() {
+        return commit;
+    }
+
+    public LatencyHistogram fsync() {
+        return fsync;
+    }
+
+    public LatencyHistogram apply() {
+        return apply;
+    }
+
+    @Override
+    public List<Long> buckets() {
+        return LatencyHistogram.BOUNDS;
+    }
+
+    @Override
+    public LongAdder counter(String name) {
+        return counters.computeIfAbsent(name, absent -> {
+            check(name, true);
+            return new LongAdder();
+        });
+    }
+
+    @Override
+    public AutoCloseable gauge(String name, LongSupplier value) {
+        if (!gauges.containsKey(name)) {
+            check(name, false);
+        }
+        gauges.put(name, value);
+        return () -> gauges.remove(name, value);
+    }
+
+    private void check(String name, boolean counter) {
+        Matcher parsed = NAME.matcher(name);
+        if (!parsed.matches() || parsed.group(1).endsWith("_total") != counter) {
+            throw new IllegalArgumentException("'" + name + "' is no name for a " + (counter ? "counter" : "gauge")
+                    + ": write name or name{label=\"value\"}; the name of a counter, and no other, ends in _total");
+        }
+        if (counters.size() + gauges.size() >= ADDED_MAX) {
+            throw new IllegalStateException(
+                    "cannot add '" + name + "' to " + ADDED_MAX + " metrics: use fewer label values");
+        }
+    }
+
+    void addTo(Map<String, Long> values) {
+        counters.forEach((name, counter) -> values.put(name, counter.sum()));
+        gauges.forEach((name, gauge) -> values.put(name, guarded(gauge::getAsLong, -1L)));
+        List.of(commit, fsync, apply).forEach(histogram -> histogram.addTo(values));
+    }
+
+    @Override
+    public void export(Tracer newSpans, ObjLongConsumer<String> newLatencies) {
+        spans = newSpans;
+        latencies = newLatencies;
+    }
+
+    private void sample(String histogram, long micros) {
+        try {
+            latencies.accept(histogram, micros);
+        } catch (RuntimeException | LinkageError e) {
+            warn(e);
+        }
+    }
+
+    @Override
+    public Tracer tracer() {
+        return (trace, name, attributes) ->
+                new GuardedSpan(guarded(() -> spans.start(trace, name, attributes), Tracer.Span.NONE));
+    }
+
+    /** Returns whether any write is traced, so that hot paths can skip decoding an id. */
+    public boolean tracesWrites() {
+        return sampleEvery > 0 && !spans.equals(Tracer.NONE);
+    }
+
+    /**
+     * Starts a span of a write. Sampling depends on the id alone, so all nodes trace the same writes.
+     *
+     * @param index the log index, or 0 if there is none yet
+     * @return null if the write is not traced
+     */
+    public Tracer.@Nullable Span startWrite(String name, String group, CommandId id, long index) {
+        if (!tracesWrites() || Math.floorMod(id.session() + id.sequence(), sampleEvery) != 0) {
+            return null;
+        }
+        Map<String, String> attributes =
+                new TreeMap<>(Map.of("muster.node", node, "muster.group", group, "muster.command", id.toString()));
+        if (index > 0) {
+            attributes.put("muster.index", Long.toString(index));
+        }
+        return tracer().start("write/" + id, name, attributes);
+    }
+
+    /** Starts a span of the write in an entry; returns null if the entry is no traced write. */
+    public Tracer.@Nullable Span startWrite(String name, String group, Entry entry) {
+        if (entry.kind() != EntryKind.COMMAND || !tracesWrites()) {
+            return null;
+        }
+        try {
+            return startWrite(name, group, Envelope.commandId(entry.payload()), entry.index());
+        } catch (MalformedEnvelopeException e) {
+            // Applying the entry reports this.
+            return null;
+        }
+    }
+
+    private <T> T guarded(Supplier<T> call, T otherwise) {
+        try {
+            return call.get();
+        } catch (RuntimeException | LinkageError e) {
+            warn(e);
+            return otherwise;
+        }
+    }
+
+    private void warn(Throwable failure) {
+        Level level = warned.compareAndSet(false, true) ? Level.WARNING : Level.DEBUG;
+        LOG.log(level, "a gauge or telemetry exporter has failed; further failures are logged at DEBUG", failure);
+    }
+
+    /** Keeps the failures of an exporter's span from its user. */
+    private final class GuardedSpan implements Tracer.Span {
+        private final Tracer.Span span;
+
+        GuardedSpan(Tracer.Span span) {
+            this.span = span;
+        }
+
+        @Override
+        public void end(@Nullable String error) {
+            try {
+                span.end(error);
+            } catch (RuntimeException | LinkageError e) {
+                warn(e);
+            }
+        }
+
+        @Override
+        public Runnable activate() {
+            return guarded(span::activate, () -> {});
+        }
+    }
+}

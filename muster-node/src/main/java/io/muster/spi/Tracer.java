@@ -1,0 +1,45 @@
+package io.muster.spi;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts spans in traces that are named by a key. Spans with the same key share one trace id on every node and after a
+ * restart, so no trace context has to be sent or stored. Implementations are thread-safe and must not block.
+ */
+public interface Tracer {
+    /** A tracer that records nothing. */
+    Tracer NONE = (trace, name, attributes) -> Span.NONE;
+
+    /**
+     * Starts a span. It is linked to the calling thread's current span, if there is one.
+     *
+     * @param trace the key of the trace, unique to one piece of work, such as {@code workflow/order/42/<run id>}
+     * @param name the name of the operation, such as {@code muster.apply}
+     * @param attributes the attributes of the span
+     * @return the span, which the caller must end
+     */
+    Span start(String trace, String name, Map<String, String> attributes);
+
+    /** An operation in progress. */
+    interface Span {
+        /** A span that records nothing. */
+        Span NONE = error -> {};
+
+        /**
+         * Ends this span, on any thread.
+         *
+         * @param error why the operation failed, or null if it succeeded
+         */
+        void end(@Nullable String error);
+
+        /**
+         * Makes this span current on the calling thread, so that the application's spans become its children.
+         *
+         * @return an action that undoes this; run it on the same thread
+         */
+        default Runnable activate() {
+            return () -> {};
+        }
+    }
+}
