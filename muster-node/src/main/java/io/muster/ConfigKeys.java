@@ -457,6 +457,7 @@ public final class ConfigKeys {
     static List<Key> extra() {
         List<Key> keys = new ArrayList<>();
         keys.add(TelemetryKeys.SAMPLE_EVERY);
+        keys.add(ClockKeys.MAX_SKEW);
         keys.addAll(ServiceKeys.ALL);
         return keys;
     }

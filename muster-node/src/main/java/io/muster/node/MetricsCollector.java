@@ -2,7 +2,9 @@ package io.muster.node;
 
 import io.muster.log.LogStats;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.NodeContext;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
 import io.muster.transport.Transport;
@@ -19,9 +21,12 @@ final class MetricsCollector {
     private final NodeComponents parts;
     private final Map<String, LongSupplier> gauges;
 
-    MetricsCollector(NodeComponents parts, Transport transport, FailureDetector failureDetector) {
+    MetricsCollector(NodeComponents parts, Transport transport, NodeContext context) {
         this.parts = parts;
-        this.gauges = gauges(transport, failureDetector);
+        this.gauges = gauges(transport, context.failureDetector());
+        ClockGuard clock = context.peerAdmission().clockGuard();
+        gauges.put("muster_clock_skew_milliseconds", clock::skewMillis);
+        gauges.put("muster_clock_limited_total", clock::limitedEntries);
     }
 
     SortedMap<String, Long> collect() {

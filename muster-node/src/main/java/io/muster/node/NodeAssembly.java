@@ -383,11 +383,7 @@ public final class NodeAssembly {
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
         life.begin(parts, keeper(maker, table, storage));
         RunningNode node = new NodeRuntime(
-                parts,
-                loop.requests(),
-                requests,
-                new MetricsCollector(parts, transport, context.failureDetector()),
-                host);
+                parts, loop.requests(), requests, new MetricsCollector(parts, transport, context), host);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;

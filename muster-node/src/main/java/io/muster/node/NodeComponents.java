@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -69,6 +71,15 @@ record NodeComponents(
     /** The same of the groups that run as long as the node: every member has them, at any time. */
     List<Status> staticGroups() {
         return statuses(table.staticGroups());
+    }
+
+    /** Returns the keys of the nodes that vote in any static group. */
+    Set<Long> voters() {
+        Set<Long> keys = new TreeSet<>();
+        staticGroups()
+                .forEach(status ->
+                        keys.addAll(status.membership().electorate().voters().keys()));
+        return keys;
     }
 
     private static List<Status> statuses(Map<String, LocalGroup> groups) {

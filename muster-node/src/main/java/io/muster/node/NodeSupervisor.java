@@ -23,6 +23,7 @@ import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
+import io.muster.wire.DirectCall;
 import io.muster.wire.Hello;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -93,6 +94,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     void begin(NodeComponents all, @Nullable GroupReconciler groups) {
         parts = all;
         keeper = groups;
+        peerAdmission.clockGuard().begin(all::voters, transport::send);
         follow(all, 0);
     }
 
@@ -203,6 +205,11 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     @Override
     public void identified(PeerAddress address, Hello who) {
         addresses.identified(address, who);
+    }
+
+    @Override
+    public void clockReceived(long peer, DirectCall.Clock call) {
+        peerAdmission.clockGuard().received(peer, call);
     }
 
     @Override

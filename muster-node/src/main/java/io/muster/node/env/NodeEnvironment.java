@@ -99,7 +99,7 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Time of day, which may jump. It is stamped into entries and decides nothing else.
+     * Time of day, which may jump. It is stamped into entries, within the bound of the clock guard.
      *
      * @return the clock
      */

@@ -121,7 +121,7 @@ public final class GroupDriver {
         this.outlets = outlets;
         this.timeOf = outlets::timeOf;
         this.replica = new Replica(groupContext.config(), groupContext.restored());
-        this.proposals = new ProposalBatcher(groupContext.environment().clock(), this::step);
+        this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
                 groupContext.node(),

@@ -77,6 +77,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         /** An address without a name got one. */
         void identified(PeerAddress address, Hello who);
 
+        /** A peer asks for the time of day, or reports its own. */
+        default void clockReceived(long peer, DirectCall.Clock call) {}
+
         /** A replica found a broken invariant. */
         void halt(String reason);
 
@@ -261,7 +264,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Out
         switch (call) {
             case DirectCall.Request request -> router.onRequest(peer, request);
             case DirectCall.Response response -> router.onResponse(peer, response);
-            case DirectCall.Clock time -> {}
+            case DirectCall.Clock time -> life.clockReceived(peer, time);
         }
     }
 

@@ -43,6 +43,7 @@ public final class PeerAdmission implements HandshakePolicy {
     private final PeerRegistry peerRegistry;
     private final JoinRequests claims;
     private final LocalIdentity identity;
+    private final ClockGuard clockGuard;
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private long warnedAt;
@@ -55,6 +56,7 @@ public final class PeerAdmission implements HandshakePolicy {
         this.metadata = metadata;
         this.environment = environment;
         this.peerRegistry = new PeerRegistry(config, commands, metadata);
+        this.clockGuard = new ClockGuard(config, environment);
         this.claims = peerRegistry.joinRequests();
         this.identity = new LocalIdentity(config.node().id(), metadata, environment);
     }
@@ -93,7 +95,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 own.lives().stream().skip(1).toList(),
                 answers ? Set.of() : peerRegistry.commands(),
                 !answers,
-                0);
+                answers ? 0 : clockGuard.reported());
     }
 
     /** By which data a peer is known, before all by the log: what this node has met itself may be long ago. */
@@ -143,6 +145,9 @@ public final class PeerAdmission implements HandshakePolicy {
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // others who are refused may only have the name of the one that is known here
             peerRegistry.note(theirs.key(), theirs.passport());
+        }
+        if (refusal == null) {
+            clockGuard.note(theirs.key(), theirs.passport().clockMillis());
         }
         return refusal;
     }
@@ -286,6 +291,11 @@ public final class PeerAdmission implements HandshakePolicy {
     public void tick(long now) {
         identity.tick(now, logs);
         peerRegistry.tick(now, logs);
+        clockGuard.tick();
+    }
+
+    public ClockGuard clockGuard() {
+        return clockGuard;
     }
 
     public LocalIdentity identity() {

@@ -20,6 +20,8 @@ final class SimConfig {
         keys.put("muster.node.port", "9993");
         keys.put("muster.data.dir", Path.of("/simulated", node).toString());
         keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
+        // Wrong clocks must reach log time here, so that the checkers see what they do to sessions.
+        keys.put("muster.clock.max-skew", System.getProperty("muster.sim.max-skew", "366d"));
         keys.put("muster.bootstrap.join", joins ? "true" : "auto");
         keys.put("muster.role", node.equals("n" + options.witness()) ? "witness" : "voter");
         if (options.nodes() > 1) {

@@ -1,0 +1,200 @@
+package io.muster.node.peer;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.wire.Call;
+import io.muster.wire.DirectCall;
+import io.muster.wire.NodeKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/**
+ * The source of the time that a leader stamps into entries: its own clock, but at most the reference time plus
+ * {@code muster.clock.max-skew}. Log time never goes back, so one clock that is far ahead would otherwise fire all
+ * timers and expire all sessions.
+ *
+ * <p>The reference time is the median of the voters' clocks. Each is known from the handshake and from periodic
+ * queries, and is stored as an offset from this node's monotonic clock. Voters of a release that reports no clock do
+ * not count. Where an even number of clocks has two medians, the previous reference decides between them, so the clock
+ * that jumped is the one that loses. Without a previous reference the earlier one wins, because slow log time can be
+ * corrected.
+ */
+@ConfinedTo("loop")
+public final class ClockGuard implements InstantSource {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final long NONE = Long.MIN_VALUE;
+    private static final long UPDATE_MILLIS = 250;
+    /** Clocks that are set together disagree until the next query, which deserves no warning. */
+    private static final long WARN_AFTER_MILLIS = 2_000;
+
+    private static final long WARN_AGAIN_MILLIS = 60_000;
+    private static final int PEERS_MAX = 4_096;
+
+    private final String id;
+    private final long self;
+    private final long maxSkew;
+    private final NodeEnvironment environment;
+    private final long origin;
+    private final Map<Long, Long> offsets = new TreeMap<>();
+    private Supplier<? extends Collection<Long>> voters = List::of;
+    private BiPredicate<Long, Call> sender = (peer, call) -> false;
+    // The next three are offsets from the monotonic clock, or NONE.
+    private long own = NONE;
+    private long reference = NONE;
+    private long agreed = NONE;
+    private long updatedAt;
+    private long queriedAt;
+    private long warnAt = NONE;
+    private volatile long skew;
+    private final AtomicLong limited = new AtomicLong();
+
+    ClockGuard(MusterConfig config, NodeEnvironment environment) {
+        this.id = config.node().id();
+        this.self = NodeKey.of(id);
+        this.maxSkew = config.duration(ConfigKeys.named("muster.clock.max-skew"))
+                .orElseThrow()
+                .toMillis();
+        this.environment = environment;
+        this.origin = environment.nanoTime();
+    }
+
+    /** Connects the guard to the keys of the current voters and to the bulk lane; before the loop starts. */
+    public void begin(Supplier<? extends Collection<Long>> currentVoters, BiPredicate<Long, Call> bulkLane) {
+        voters = currentVoters;
+        sender = bulkLane;
+    }
+
+    private long monotonic() {
+        return Math.floorDiv(environment.nanoTime() - origin, 1_000_000);
+    }
+
+    /** Returns this node's unguarded time of day as peers receive it, where 0 would mean that it reports none. */
+    long reported() {
+        return Math.max(1, environment.clock().millis());
+    }
+
+    /** Records a peer's time of day, or forgets it for 0. */
+    void note(long peer, long millis) {
+        if (offsets.size() >= PEERS_MAX) {
+            offsets.keySet().retainAll(voters.get());
+        }
+        if (millis == 0) {
+            offsets.remove(peer);
+        } else {
+            offsets.put(peer, millis - monotonic());
+        }
+        own = NONE;
+    }
+
+    /** Answers a query, or records a response. */
+    public void received(long peer, DirectCall.Clock call) {
+        if (!offsets.containsKey(peer)) {
+            return;
+        }
+        long roundTrip = monotonic() - (call.token() - origin);
+        if (!call.response()) {
+            var unused = sender.test(peer, new DirectCall.Clock(call.token(), true, reported()));
+        } else if (roundTrip >= 0 && roundTrip <= Math.max(UPDATE_MILLIS, maxSkew / 3)) {
+            // A response that waited out a pause would make the peer's clock look slow.
+            note(peer, call.millis());
+        }
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(millis());
+    }
+
+    @Override
+    public long millis() {
+        long wall = environment.clock().millis();
+        long now = monotonic();
+        if (own == NONE || Math.abs(wall - now - own) > maxSkew / 2) {
+            update(wall, now);
+        }
+        long bound = now + reference + maxSkew;
+        if (wall <= bound) {
+            return wall;
+        }
+        limited.incrementAndGet();
+        return bound;
+    }
+
+    private void update(long wall, long now) {
+        own = wall - now;
+        updatedAt = now;
+        List<Long> known = new ArrayList<>();
+        for (long voter : voters.get()) {
+            Long offset = voter == self ? Long.valueOf(own) : offsets.get(voter);
+            if (offset != null) {
+                known.add(offset);
+            }
+        }
+        if (known.size() < 2) {
+            reference = known.isEmpty() ? own : known.getFirst();
+        } else {
+            known.sort(null);
+            reference = Math.clamp(agreed, known.get((known.size() - 1) / 2), known.get(known.size() / 2));
+            agreed = reference;
+        }
+        skew = own - reference;
+    }
+
+    /** Queries the voters when that is due, and warns of a wrong clock. */
+    void tick() {
+        long now = monotonic();
+        if (now - updatedAt < UPDATE_MILLIS) {
+            return;
+        }
+        update(environment.clock().millis(), now);
+        boolean wrong = Math.abs(skew) > maxSkew;
+        // The other clocks may have jumped too, so a node that disagrees asks at every update.
+        if (wrong || now - queriedAt >= maxSkew / 3) {
+            queriedAt = now;
+            for (long voter : voters.get()) {
+                if (offsets.containsKey(voter)) {
+                    var unused = sender.test(voter, new DirectCall.Clock(origin + now, false, reported()));
+                }
+            }
+        }
+        if (!wrong) {
+            warnAt = NONE;
+        } else if (warnAt == NONE) {
+            warnAt = now + WARN_AFTER_MILLIS;
+        } else if (now >= warnAt) {
+            warnAt = now + WARN_AGAIN_MILLIS;
+            LOG.log(Level.WARNING, warning());
+        }
+    }
+
+    private String warning() {
+        return "MUSTER-0711 the clock of node " + id + " is " + Math.abs(skew) + " ms "
+                + (skew > 0 ? "ahead of" : "behind")
+                + " the median of the voters, and muster.clock.max-skew is " + maxSkew
+                + " ms. While this node leads, log time "
+                + (skew > 0 ? "follows the median" : "stands still") + ". Synchronize the clocks of all nodes";
+    }
+
+    /** Returns how far this node's clock is ahead of the reference time, in milliseconds; on any thread. */
+    public long skewMillis() {
+        return skew;
+    }
+
+    /** Returns the number of entries that got the bound instead of this node's time; on any thread. */
+    public long limitedEntries() {
+        return limited.get();
+    }
+}
