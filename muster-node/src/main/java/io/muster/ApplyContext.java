@@ -50,6 +50,8 @@ public interface ApplyContext {
      * Notices are neither stored nor sent: each replica publishes its own, and does so again when it replays the log.
      * The notices of a rejected command are discarded.
      *
+     * <p>In a replicated bean, the notice is also fired as a CDI event on every node, but not again on replay.
+     *
      * @param notice an immutable object that holds no reference into mutable state
      */
     default void publish(Object notice) {}

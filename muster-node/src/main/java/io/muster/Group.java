@@ -3,6 +3,7 @@ package io.muster;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,49 @@ public interface Group {
      * @throws IllegalStateException if the group has no typed state machine
      */
     <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout);
+
+    /**
+     * Submits several encoded commands as one log entry, without blocking. Either all are applied, in order and with no
+     * command or read in between, or none is. They share one {@link ApplyContext}, and together they are subject to
+     * {@code muster.limits.command-size}. In all other respects this is one {@link #submit}.
+     *
+     * <p>The call fails with {@link NotReadyException} while a member runs a release without bulk writes.
+     *
+     * @param commands the bytes of at least one command
+     * @param options the timeout, command id and idempotency key of the whole entry
+     * @return a future that completes with the result of each command, or exceptionally with a {@link MusterException}
+     * @throws IllegalArgumentException if there is no command
+     */
+    default CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
+    }
+
+    /**
+     * Submits several encoded commands like {@link #submitAll}, and waits like {@link #call}.
+     *
+     * @param commands the bytes of at least one command
+     * @param options the timeout, command id and idempotency key of the whole entry
+     * @return the result of each command
+     * @throws MusterException if the entry could not be applied, or its outcome is not known
+     */
+    default BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
+    }
+
+    /**
+     * Writes several commands of the group's {@link StateMachine} like {@link #callAll}. An exception thrown by the
+     * state machine is the result of that command and does not undo the others.
+     *
+     * @param <R> type of results
+     * @param commands at least one command of the state machine's type
+     * @param options the timeout, command id and idempotency key of the whole entry
+     * @return the result of each command
+     * @throws MusterException if the entry could not be applied, or its outcome is not known
+     * @throws IllegalStateException if the group has no typed state machine
+     */
+    default <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
+    }
 
     /**
      * Runs a query on the state once the consistency level is satisfied. The query holds the group's read lock, which

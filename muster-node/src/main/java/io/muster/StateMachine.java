@@ -38,6 +38,17 @@ public interface StateMachine<C, R extends @Nullable Object> {
     R apply(C command, ApplyContext context) throws Exception;
 
     /**
+     * Called after each batch of entries, under the rules of {@link io.muster.spi.CommandHandler#batchApplied}. Commit
+     * here what {@link #apply} has gathered in {@code transient} fields for a store of your own.
+     *
+     * @param first the index of the first entry
+     * @param last the index of the last entry
+     * @param term the term of all entries
+     * @throws Exception to halt this replica
+     */
+    default void batchApplied(long first, long last, long term) throws Exception {}
+
+    /**
      * Returns a fingerprint of the state that is equal on all replicas that have applied the same commands. It is
      * included in the group's digest to reveal diverged replicas. It is called between commands and must be cheap.
      *

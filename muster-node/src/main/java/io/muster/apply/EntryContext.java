@@ -86,6 +86,10 @@ final class EntryContext implements ApplyContext {
         notices.add(notice);
     }
 
+    void discardNoticesFrom(int position) {
+        notices = new ArrayList<>(notices.subList(0, position));
+    }
+
     /** Returns what the command has published, in order. */
     List<Object> notices() {
         return notices;

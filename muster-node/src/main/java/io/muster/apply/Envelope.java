@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * COMMAND                                        SESSION
  *  0  8  leader time, ms since 1970              0  8  leader time, ms since 1970
  *  8  1  version, 1                              8  1  version, 1
- *  9  1  flags, bit 0: with a key                9  1  operation, 1: open
+ *  9  1  flags, bit 0: with a key, 1: bulk       9  1  operation, 1: open
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *        4  keys kept at most, from 1
  *        1  n, length of the key, 1 to 255
  *        n  key, UTF-8
- *        then the bytes of the command, to the end
+ *        then the bytes of the command, to the end; with bit 1 several, see {@link BulkFormat}
  * </pre>
  *
  * <p>The caller's node creates the envelope without a time; the leader stamps a copy just before it proposes. The
@@ -50,6 +51,7 @@ public final class Envelope {
     private static final int SESSION_BYTES = 34;
     private static final byte CURRENT = 1;
     private static final byte WITH_KEY = 1;
+    private static final byte BULK = 2;
     private static final byte OPEN = 1;
 
     private Envelope() {}
@@ -79,6 +81,7 @@ public final class Envelope {
      * @param ackBelow results of smaller sequences have arrived at the caller
      * @param key idempotency key, null for none
      * @param bytes the command itself
+     * @param bulk whether the bytes hold several commands
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Command(
@@ -86,7 +89,12 @@ public final class Envelope {
             CommandId id,
             long ackBelow,
             @Nullable Key key,
-            byte[] bytes) {}
+            byte[] bytes,
+            boolean bulk) {
+        List<byte[]> commands() {
+            return bulk ? BulkFormat.commands(bytes) : List.of(bytes);
+        }
+    }
 
     /**
      * A decoded SESSION entry, which opens a session.
@@ -214,7 +222,9 @@ public final class Envelope {
      */
     public static void check(EntryKind kind, byte[] envelope) {
         switch (kind) {
-            case COMMAND -> decodeCommand(Payload.wrap(envelope));
+            case COMMAND -> {
+                var unused = commands(envelope);
+            }
             case SESSION -> decodeSession(Payload.wrap(envelope));
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
@@ -245,6 +255,36 @@ public final class Envelope {
     }
 
     /**
+     * Marks an envelope as a bulk write.
+     *
+     * @param envelope from {@link #command}, around the bytes of {@link BulkFormat#pack}; changed in place
+     */
+    public static void markBulk(byte[] envelope) {
+        envelope[FLAGS] |= BULK;
+    }
+
+    /**
+     * Returns whether an envelope is marked as a bulk write.
+     *
+     * @param envelope untrusted bytes of a COMMAND entry
+     * @return false also if they are too short
+     */
+    public static boolean isBulk(ByteBuffer envelope) {
+        return envelope.limit() > FLAGS && (envelope.get(FLAGS) & BULK) != 0;
+    }
+
+    /**
+     * Returns the commands in an envelope.
+     *
+     * @param envelope a COMMAND envelope
+     * @return one command, or those of a bulk write
+     * @throws MalformedEnvelopeException if it is none
+     */
+    public static List<byte[]> commands(byte[] envelope) {
+        return decodeCommand(Payload.wrap(envelope)).commands();
+    }
+
+    /**
      * Finds what an envelope carries.
      *
      * @param envelope a COMMAND envelope
@@ -261,14 +301,14 @@ public final class Envelope {
         CommandId id = id(in);
         byte flags = in.get(FLAGS);
         long ack = in.getLong(ACK);
-        if ((flags & ~WITH_KEY) != 0 || ack < 0 || ack > id.sequence()) {
+        if ((flags & ~(WITH_KEY | BULK)) != 0 || ack < 0 || ack > id.sequence()) {
             throw new MalformedEnvelopeException("flags " + flags + ", ack " + ack + " of " + id);
         }
         in.position(COMMAND);
-        Key key = flags == WITH_KEY ? key(in) : null;
+        Key key = (flags & WITH_KEY) != 0 ? key(in) : null;
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
-        return new Command(in.getLong(TIME), id, ack, key, bytes);
+        return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0);
     }
 
     static Open decodeSession(Payload payload) {

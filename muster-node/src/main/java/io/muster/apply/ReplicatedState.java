@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class ReplicatedState {
     private long duplicates;
     private long resultHash;
     private boolean ran;
+    private boolean appliedBulk;
     private List<Object> notices = List.of();
     private @Nullable String halted;
 
@@ -103,7 +105,7 @@ public final class ReplicatedState {
             state.duplicates = log.integer();
         });
         reader.section("sessions", state.sessions::read);
-        reader.section("keys", state.keys::read);
+        state.appliedBulk = reader.sectionThenMarker("keys", state.keys::read, "bulk");
         reader.handler(handler::load);
         return state;
     }
@@ -148,6 +150,7 @@ public final class ReplicatedState {
         long[] log = {applied, logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
         Consumer<Packer> frozenKeys = keys.freeze();
+        boolean bulk = appliedBulk;
         return to -> {
             StateFormat.Writer out = new StateFormat.Writer(to);
             out.section("log", section -> {
@@ -158,6 +161,9 @@ public final class ReplicatedState {
             });
             out.section("sessions", frozenSessions);
             out.section("keys", frozenKeys);
+            if (bulk) {
+                out.section("bulk", nothing -> {});
+            }
             out.handler(ofHandler);
         };
     }
@@ -212,6 +218,7 @@ public final class ReplicatedState {
     private Applied applyCommand(Entry entry) {
         Envelope.Command command = Envelope.decodeCommand(entry.payload());
         advance(command.millis());
+        appliedBulk |= command.bulk();
         Sessions.Session session = sessions.active(command.id().session(), logMillis);
         sessions.sweep(logMillis);
         keys.sweep(logMillis);
@@ -260,13 +267,37 @@ public final class ReplicatedState {
     private Stored run(Entry entry, Envelope.Command command) {
         EntryContext context = new EntryContext(entry.index(), entry.term(), name, groupSeed, logMillis, command.id());
         try {
-            byte[] result = handler.apply(command.bytes(), context);
+            byte[] result = command.bulk() ? runAll(command, context) : handler.apply(command.bytes(), context);
             notices = context.notices();
             return new Stored(Applied.Kind.RESULT, entry.index(), result);
         } catch (CommandRejectedException e) {
             // without its text, which may differ between builds
             return new Stored(Applied.Kind.REJECTED, entry.index(), NO_RESULT);
         }
+    }
+
+    /** The commands share the context, so that their random numbers and UUIDs differ. */
+    private byte[] runAll(Envelope.Command bulk, EntryContext context) {
+        List<byte @Nullable []> results = new ArrayList<>();
+        for (byte[] command : bulk.commands()) {
+            int published = context.notices().size();
+            try {
+                results.add(handler.apply(command, context));
+            } catch (CommandRejectedException e) {
+                context.discardNoticesFrom(published);
+                results.add(null);
+            }
+        }
+        return BulkFormat.pack(results);
+    }
+
+    /**
+     * Returns whether the log up to here holds a bulk write.
+     *
+     * @return true if every replica of this state can apply one
+     */
+    public boolean hasAppliedBulk() {
+        return appliedBulk;
     }
 
     /** Log time never goes back, whatever the clock of a new leader says. */

@@ -10,12 +10,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot format of a group's state: named, versioned sections of plain MessagePack values.
  *
  * <pre>
- *  state    = section, section, section, section
+ *  state    = section, ...
  *  section  = str name, int version, content
  *
  *  "log"      1  str group, int applied index, int log time in ms, int fingerprint, int duplicates
@@ -24,12 +25,14 @@ import java.util.function.Consumer;
  *                    int sequence, answer
  *  "keys"     1  int count, count times, the oldest first:
  *                  str key, bin hash of the command, int expires at, answer
+ *  "bulk"     1  nothing; present once a bulk write was applied
  *  "handler"  1  what the handler writes, as bin, bin, ... nil
  *
  *  answer   = int kind, int index, bin result
  * </pre>
  *
- * <p>All sections are required, in this order. A replica rejects anything unknown, because skipping part of the state
+ * <p>All sections but "bulk" are required, in this order.
+ * A replica rejects anything unknown, because skipping part of the state
  * would make it diverge; any change of content needs a new version. Equal states have equal bytes if the handler
  * guarantees that.
  */
@@ -81,6 +84,7 @@ final class StateFormat {
     static final class Reader {
         private final Unpacker in;
         private String section = "its beginning";
+        private @Nullable String next;
 
         Reader(InputStream from) {
             in = new Unpacker(from);
@@ -99,8 +103,19 @@ final class StateFormat {
             }
         }
 
+        /** Reads the content of a section, and the empty section that may follow it. */
+        boolean sectionThenMarker(String name, Consumer<Unpacker> content, String marker) throws IOException {
+            section(name, content.andThen(rest -> next = rest.string()));
+            boolean marked = marker.equals(next);
+            if (marked) {
+                section(marker, nothing -> {});
+            }
+            return marked;
+        }
+
         private void open(String name) {
-            String found = in.string();
+            String found = next == null ? in.string() : next;
+            next = null;
             if (!found.equals(name)) {
                 throw new UnreadableStateException(
                         "section " + found + " follows " + section + " instead of " + name

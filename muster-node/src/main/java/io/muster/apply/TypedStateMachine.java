@@ -2,6 +2,7 @@ package io.muster.apply;
 
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyContext;
+import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
@@ -24,6 +25,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,6 +197,41 @@ public final class TypedStateMachine implements CommandHandler {
         } catch (NotEncodableException e) {
             return failed(e);
         }
+    }
+
+    @Override
+    public void batchApplied(long first, long last, long term) {
+        try {
+            machine.batchApplied(first, last, term);
+        } catch (Exception e) {
+            throw TypedStateMachine.<RuntimeException>same(e);
+        }
+    }
+
+    /**
+     * Encodes the commands of a bulk write at the caller.
+     *
+     * @param all values of the state machine's command type
+     * @return their bytes
+     */
+    public List<byte[]> encodeAll(List<?> all) {
+        return all.stream().map(this::encode).toList();
+    }
+
+    /**
+     * Decodes the results of a bulk write at the caller.
+     *
+     * @param <R> the state machine's result type
+     * @param encoded what {@link #apply} returned for each command
+     * @return the values and failures
+     */
+    public <R extends @Nullable Object> BulkResult<R> results(BulkResult<byte[]> encoded) {
+        List<Callable<R>> outcomes = new ArrayList<>();
+        for (int i = 0; i < encoded.size(); i++) {
+            int position = i;
+            outcomes.add(() -> result(new CommandResult(encoded.index(), encoded.get(position))));
+        }
+        return new BulkResult<>(encoded.index(), outcomes);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.Administration;
+import io.muster.BulkResult;
 import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.ClusterStatus.Phase;
@@ -375,6 +376,26 @@ final class StartingNode implements RunningNode {
             return opened == null
                     ? CompletableFuture.failedFuture(notReady(null))
                     : ((AsyncReads) real()).readLater(options, query);
+        }
+
+        @Override
+        public CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
+            return opened == null
+                    ? CompletableFuture.failedFuture(notReady(options.commandId()))
+                    : real().submitAll(commands, options);
+        }
+
+        @Override
+        public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
+            if (opened == null) {
+                throw notReady(options.commandId());
+            }
+            return real().callAll(commands, options);
+        }
+
+        @Override
+        public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
+            return real().writeAll(commands, options);
         }
 
         @Override

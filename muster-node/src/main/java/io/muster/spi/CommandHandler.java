@@ -55,6 +55,30 @@ public interface CommandHandler {
     byte[] apply(byte[] command, ApplyContext context);
 
     /**
+     * Called after each batch of entries, before reads see them and before their callers are answered. Commit here what
+     * {@link #apply} has gathered for a store of your own.
+     *
+     * <p>A batch has at most 1,024 consecutive entries of one term, not all of which are commands. Batches differ
+     * between replicas, so this method must not change replicated state. Entries after the last snapshot are applied
+     * again at each start, so store {@code last} with your data. An exception halts the replica.
+     *
+     * @param first the index of the first entry
+     * @param last the index of the last entry
+     * @param term the term of all entries
+     */
+    default void batchApplied(long first, long last, long term) {}
+
+    /**
+     * Called once, before any other call of the applier, with the end of the log that this node has stored. Entries up
+     * to there may have been applied by an earlier process. The values differ between replicas, so they must not affect
+     * state or results.
+     *
+     * @param lastIndex the index of the last stored entry, or 0
+     * @param lastTerm its term, or 0
+     */
+    default void opened(long lastIndex, long lastTerm) {}
+
+    /**
      * Validates submitted bytes before they enter the log. Called concurrently on the callers' threads.
      *
      * @param command the encoded command

@@ -32,6 +32,7 @@ final class MusterLifecycle {
 
     private final Deployment deployment;
     private final CallerSessions sessions;
+    private final PublishedEvents published = new PublishedEvents();
     private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable Running running;
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
@@ -60,7 +61,8 @@ final class MusterLifecycle {
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
         deployment.byGroup().forEach((group, beans) -> {
-            BeanStateMachine machine = new BeanStateMachine(this, new CommandTable(group, beans), beans, plain);
+            BeanStateMachine machine = new BeanStateMachine(
+                    this, new CommandTable(group, beans), beans, plain, published.queue(group, container));
             machines.put(group, machine);
             handlers.put(group, machine);
         });
@@ -69,6 +71,7 @@ final class MusterLifecycle {
                 node,
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));
         phase = ClusterStatus.Phase.RUNNING;
+        published.start(node.host());
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         node.listen(event -> deliver(event, container, application));
         LOG.log(
@@ -109,6 +112,7 @@ final class MusterLifecycle {
         Running known = running;
         if (known != null) {
             known.node().close();
+            published.stop();
             running = null;
         }
         ReplicaInstances plain = instances;

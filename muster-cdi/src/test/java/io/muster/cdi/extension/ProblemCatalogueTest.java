@@ -146,6 +146,12 @@ class ProblemCatalogueTest {
                 c("MUSTER-1205 RawList.put: parameter list: List", StateMistakes.RawList.class),
                 c("MUSTER-1205 ObjectMap.map: Map<String, Object>", StateMistakes.ObjectMap.class),
                 c("MUSTER-1206 HoldsAccount.accounts: List<Account>", StateMistakes.HoldsAccount.class),
+                c("MUSTER-1601 Fires.put(): calls Event.fire", HookMistakes.Fires.class),
+                c("MUSTER-1602 OddHook.flush(long): is an @ApplyBatch with the wrong", HookMistakes.OddHook.class),
+                c("MUSTER-1602 OpenHook.flush(): is an @ApplyBatch that is public", HookMistakes.OpenHook.class),
+                c("MUSTER-1602 TwoHooks.flush(", HookMistakes.TwoHooks.class),
+                c("MUSTER-1603 AssigningHook.flush(long,long,long):", HookMistakes.AssigningHook.class),
+                c("MUSTER-1603 ClearingHook.flush():", HookMistakes.ClearingHook.class),
                 c("MUSTER-1207 MadeAtStart.made:", StateMistakes.MadeAtStart.class),
                 c("MUSTER-1208 Twice.count:", StateMistakes.Twice.class));
     }

@@ -1,5 +1,6 @@
 package io.muster.node.client;
 
+import io.muster.BulkResult;
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
 import io.muster.CommandId;
@@ -12,6 +13,7 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
 import io.muster.duty.Mailbox;
@@ -34,6 +36,8 @@ import io.muster.read.ReadOptions;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Tracer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -129,7 +133,9 @@ public final class GroupHandle implements Group, AsyncReads {
         FOREIGN(true, false),
         FOREIGN_WAITING(true, true),
         OWN(false, false),
-        OWN_WAITING(false, true);
+        OWN_WAITING(false, true),
+        BULK(false, false),
+        BULK_WAITING(false, true);
 
         private final boolean checked;
         private final boolean waits;
@@ -163,6 +169,9 @@ public final class GroupHandle implements Group, AsyncReads {
             return refused(named, refusal);
         }
         WriteCall call = call(command, options, named);
+        if (entry == Entry.BULK || entry == Entry.BULK_WAITING) {
+            Envelope.markBulk(call.envelope);
+        }
         refusal = entry.waits
                 ? admission.enter(call.bytes, call.id, call.deadline)
                 : admission.enter(call.bytes, call.id);
@@ -307,6 +316,58 @@ public final class GroupHandle implements Group, AsyncReads {
     /** Waits until this node has applied all that is committed now. */
     public void catchUp(Duration timeout) {
         reads.catchUp(timeout);
+    }
+
+    @Override
+    public CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
+        Supplier<Submitted> write = bulk(commands, options, Entry.BULK);
+        int count = commands.size();
+        return LockedSection.start(environment, () -> write.get().future)
+                .thenApply(result -> BulkFormat.results(result, count));
+    }
+
+    @Override
+    public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
+        LockedSection.forbid("a write");
+        Submitted call = bulk(commands, options, Entry.BULK_WAITING).get();
+        return BulkFormat.results(await(call, options.timeout()), commands.size());
+    }
+
+    @Override
+    public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
+        TypedStateMachine typed = typed();
+        return typed.results(callAll(typed.encodeAll(commands), options));
+    }
+
+    /** Copies and checks the commands now; the returned function submits them. */
+    private Supplier<Submitted> bulk(List<byte[]> commands, WriteOptions options, Entry entry) {
+        if (commands.isEmpty()) {
+            throw new IllegalArgumentException("a bulk write of group " + name + " needs at least one command");
+        }
+        MusterException refusal = fault(commands, options.commandId());
+        if (refusal != null) {
+            return () -> refused(name(options.commandId()), refusal);
+        }
+        byte[] packed = BulkFormat.pack(commands);
+        return () -> write(packed, options, entry);
+    }
+
+    private @Nullable MusterException fault(List<byte[]> commands, @Nullable CommandId callId) {
+        long size = BulkFormat.size(commands);
+        if (size > config.limits().commandSize()) {
+            return RefusalMapper.tooLarge(
+                    (int) Math.min(size, Integer.MAX_VALUE), config.limits().commandSize(), callId);
+        }
+        for (int i = 0; i < commands.size(); i++) {
+            String fault = handler.fault(Objects.requireNonNull(commands.get(i), "command"));
+            if (fault != null) {
+                return new CommandRejectedException(
+                        CommandRejectedException.Reason.NOT_ENCODABLE,
+                        "element " + i + " of the bulk write is not a command of group " + name + ": " + fault,
+                        callId);
+            }
+        }
+        return null;
     }
 
     @Override

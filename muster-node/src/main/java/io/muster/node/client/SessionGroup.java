@@ -1,5 +1,6 @@
 package io.muster.node.client;
 
+import io.muster.BulkResult;
 import io.muster.ClusterStatus;
 import io.muster.CommandId;
 import io.muster.CommandResult;
@@ -13,6 +14,7 @@ import io.muster.read.ReadOptions;
 import io.muster.read.SessionToken;
 import io.muster.read.SessionTokenException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -145,6 +147,26 @@ final class SessionGroup implements Group, AsyncReads {
             saw(noting.index);
             return answer;
         });
+    }
+
+    @Override
+    public CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
+        return group.submitAll(commands, options).thenApply(this::notedAll);
+    }
+
+    @Override
+    public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
+        return notedAll(group.callAll(commands, options));
+    }
+
+    @Override
+    public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
+        return notedAll(group.<R>writeAll(commands, options));
+    }
+
+    private <T extends @Nullable Object> BulkResult<T> notedAll(BulkResult<T> results) {
+        saw(results.index());
+        return results;
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.muster.node.state.ApplyTask;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.WitnessState;
 import io.muster.node.storage.GroupIds;
+import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.ReplicationLimits;
@@ -83,6 +84,10 @@ public record GroupFactory(
         String unique = id < 0 ? name + ReplicatedState.SUFFIX + Integer.toHexString(id) : name;
         GroupStateMachine state =
                 stateless ? new WitnessState(name) : new GroupStateMachine(unique, handler, waiting.notices());
+        if (!stateless) {
+            EntryId stored = restored.terms().last();
+            handler.opened(stored.index(), stored.term());
+        }
         if (!stateless && environment.comparesReplicas()) {
             state.compareWithPeers(new DivergenceContext(
                     name,

@@ -19,6 +19,7 @@ import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.storage.LogTask;
+import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.ForwardedWriteReplies;
 import io.muster.node.write.ProposalBatcher;
@@ -136,7 +137,12 @@ public final class GroupDriver {
                 this::knownCommit,
                 groupContext.environment());
         CommandCompatibility versions = new CommandCompatibility(
-                groupContext.node(), groupContext.state().handler());
+                groupContext.node(),
+                groupContext.state().handler(),
+                new BulkCompatibility(
+                        groupContext.node(),
+                        () -> snapshot().status().membership(),
+                        groupContext.state()::hasAppliedBulk));
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),

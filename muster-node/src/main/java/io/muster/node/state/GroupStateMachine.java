@@ -66,6 +66,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile long duplicates;
     private volatile int sessions;
     private volatile boolean awaited;
+    private volatile boolean appliedBulk;
     // of the state at one index, so that asking for the status again and again costs nothing
     private volatile Digest digest;
 
@@ -119,11 +120,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      */
     public Applied[] apply(List<Entry> entries, Runnable beat) {
         Applied[] results = new Applied[entries.size()];
-        for (int from = 0; from < results.length; from += TURN_ENTRIES) {
+        for (int from = 0, to; from < results.length; from = to) {
+            to = endOfTurn(entries, from);
             LockedSection section = LockedSection.enter();
             lock.writeLock().lock();
             try {
-                int to = Math.min(results.length, from + TURN_ENTRIES);
                 for (int i = from; i < to; i++) {
                     beat.run();
                     Entry entry = entries.get(i);
@@ -137,6 +138,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                         detector.onApplied(entry, state.resultHash(), state.lastCommand(), state.logMillis());
                     }
                 }
+                endBatch(entries.get(from), entries.get(to - 1));
                 publish();
             } catch (RuntimeException | Error e) {
                 spoilt = e.toString();
@@ -170,6 +172,32 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         spans = starter;
     }
 
+    /** A turn is one batch for the handler, so its entries have one term. */
+    private static int endOfTurn(List<Entry> entries, int from) {
+        int limit = Math.min(entries.size(), from + TURN_ENTRIES);
+        int to = from + 1;
+        while (to < limit && entries.get(to).term() == entries.get(from).term()) {
+            to++;
+        }
+        return to;
+    }
+
+    private void endBatch(Entry first, Entry end) {
+        try {
+            handler.batchApplied(first.index(), end.index(), end.term());
+        } catch (Throwable e) {
+            ApplyHaltedException halted = new ApplyHaltedException(end.index(), "the batch hook threw " + e, null);
+            halted.initCause(e);
+            throw halted;
+        }
+        Thread.interrupted();
+    }
+
+    /** Returns whether this state has ever applied a bulk write. */
+    public boolean hasAppliedBulk() {
+        return appliedBulk;
+    }
+
     private void collectNotices() {
         List<Object> ofEntry = state.notices();
         for (int i = 0; i < ofEntry.size(); i++) {
@@ -187,6 +215,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         applied = state.applied();
         duplicates = state.duplicates();
         sessions = state.openSessions();
+        appliedBulk = state.hasAppliedBulk();
     }
 
     /** Who the members are as of the entry that was applied last. Applier only. */
@@ -390,7 +419,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         lock.writeLock().lock();
         try {
             ReplicatedState repaired = load(mark(), snapshot);
-            later.forEach(repaired::apply);
+            for (int from = 0, to; from < later.size(); from = to) {
+                to = endOfTurn(later, from);
+                later.subList(from, to).forEach(repaired::apply);
+                endBatch(later.get(from), later.get(to - 1));
+            }
             Invariant.check(
                     repaired.applied() == last.index(),
                     "S5",

@@ -8,8 +8,8 @@ import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,38 +24,59 @@ public final class CommandCompatibility {
 
     private final NodePorts node;
     private final CommandHandler handler;
+    private final BulkCompatibility bulk;
 
-    /** Of one group. */
-    public CommandCompatibility(NodePorts node, CommandHandler handler) {
+    /** Creates the check of one group. */
+    public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
         this.node = node;
         this.handler = handler;
+        this.bulk = bulk;
     }
 
-    /** Why this leader takes a command not yet, null if all can apply it. */
+    /** Returns why this leader cannot append a COMMAND envelope yet, or null if all members can apply it. */
     @Nullable
-    MusterException refusal(@Nullable CommandId id, Supplier<byte[]> envelope) {
+    MusterException refusal(@Nullable CommandId id, Payload envelope) {
+        MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
-        if (!all.isMixed()) {
-            return null;
+        if (ofBulk != null || !all.isMixed()) {
+            return ofBulk;
         }
-        byte[] command;
-        int number;
         try {
-            command = Envelope.command(envelope.get());
-            number = handler.number(command);
+            for (byte[] command : Envelope.commands(envelope.toArray())) {
+                int number = handler.number(command);
+                String older = handler.hasApplied(number) ? null : all.whoLacks(number, node::nameOf);
+                if (older != null) {
+                    return lacks(older, handler.describe(command), id);
+                }
+            }
         } catch (RuntimeException e) {
-            // whoever submits it, or the handler, is wrong: that is judged elsewhere
-            return null;
+            // Malformed commands are rejected elsewhere.
         }
-        String older = handler.hasApplied(number) ? null : all.whoLacks(number, node::nameOf);
-        return older == null
-                ? null
-                : new NotReadyException(
-                        Phase.RUNNING,
-                        "member '" + older + "' " + WHY + handler.describe(command)
-                                + ": call it when all members run the same one, or remove a member that will not come"
-                                + " back",
-                        id);
+        return null;
+    }
+
+    /** Returns why a COMMAND envelope cannot be forwarded to a leader, or null if it can. */
+    @Nullable
+    MusterException refusalToForward(long leader, CommandId id, Payload envelope) {
+        return Envelope.isBulk(envelope.asBuffer()) ? bulk.refusalToForward(leader, id) : null;
+    }
+
+    static MusterException lacks(String member, String what, @Nullable CommandId id) {
+        return new NotReadyException(
+                Phase.RUNNING,
+                "member '" + member + "' " + WHY + what
+                        + ": call it when all members run the same one, or remove a member that will not come"
+                        + " back",
+                id);
+    }
+
+    /** This refusal is retried until the deadline, because the member may just be starting. */
+    static MusterException unmet(String member, @Nullable CommandId id) {
+        return new NotReadyException(
+                Phase.RUNNING,
+                "the leader has not met member '" + member + "' and cannot tell whether it applies bulk writes: start"
+                        + " that member for the group's first bulk write, or remove it",
+                id);
     }
 
     /** Whether it was this that a leader has said: it may stay so for long, and nobody else may wait for that. */

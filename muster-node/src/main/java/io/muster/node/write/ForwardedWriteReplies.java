@@ -77,8 +77,7 @@ public final class ForwardedWriteReplies {
             return false;
         }
         MusterException full = placement.full(null, now);
-        MusterException refusal =
-                full == null ? versions.refusal(null, () -> propose.payload().toArray()) : full;
+        MusterException refusal = full == null ? versions.refusal(null, propose.payload()) : full;
         if (refusal != null) {
             reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(refusal)));
         }

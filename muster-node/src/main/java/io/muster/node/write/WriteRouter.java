@@ -133,7 +133,7 @@ public final class WriteRouter {
     private void propose(WriteCall call, long now) {
         MusterException full = call.kind == EntryKind.COMMAND ? placement.full(call.id, now) : null;
         if (full == null && call.kind == EntryKind.COMMAND) {
-            full = versions.refusal(call.id, () -> call.envelope);
+            full = versions.refusal(call.id, Payload.wrap(call.envelope));
         }
         if (full == null) {
             call.underway = true;
@@ -145,10 +145,16 @@ public final class WriteRouter {
     }
 
     private void send(WriteCall call, long now) {
+        Payload envelope = Payload.wrap(call.envelope);
+        MusterException older =
+                call.kind == EntryKind.COMMAND ? versions.refusalToForward(leader, call.id, envelope) : null;
+        if (older != null) {
+            refused(call, older, now);
+            return;
+        }
         long left = Math.min(Integer.MAX_VALUE, Math.max(0, call.deadline - now) / 1_000_000);
         long token = ++tokens;
-        Call.Propose propose =
-                new Call.Propose(group, token, (int) left, call.kind.code(), Payload.wrap(call.envelope));
+        Call.Propose propose = new Call.Propose(group, token, (int) left, call.kind.code(), envelope);
         if (node.send(leader, propose)) {
             call.underway = true;
             call.token = token;

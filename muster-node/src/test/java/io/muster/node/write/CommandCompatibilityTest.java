@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.wire.HandshakeInfo;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,10 +25,13 @@ class CommandCompatibilityTest {
 
     private final PlainPorts node = new PlainPorts(true);
     private final Numbered handler = new Numbered();
-    private final CommandCompatibility versions = new CommandCompatibility(node, handler);
+    private Membership members = Membership.NONE;
+    private boolean bulkApplied;
+    private final CommandCompatibility versions =
+            new CommandCompatibility(node, handler, new BulkCompatibility(node, () -> members, () -> bulkApplied));
 
     private @Nullable MusterException refusal(int command) {
-        return versions.refusal(ID, () -> Envelope.command(ID, 0, null, Numbered.command(command)));
+        return versions.refusal(ID, Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(command))));
     }
 
     private void assertLacks(String member, int command) {
@@ -80,5 +88,32 @@ class CommandCompatibilityTest {
         assertLacks("n3", 2);
         handler.applied(2);
         assertNull(refusal(2));
+    }
+
+    private static Payload bulk(int first, int second) {
+        byte[] commands = BulkFormat.pack(List.of(Numbered.command(first), Numbered.command(second)));
+        byte[] envelope = Envelope.command(ID, 0, null, commands);
+        Envelope.markBulk(envelope);
+        return Payload.wrap(envelope);
+    }
+
+    @Test
+    void theFirstBulkWriteNeedsEveryMemberToAnnounceSupport() {
+        members = Membership.ofVoters(1, 2);
+        assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("has not met"));
+        node.peerAdmission().peerRegistry().note(2, HandshakeInfo.NONE);
+        assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("does not know bulk writes"));
+        assertEquals(
+                Outcome.DEFINITE, versions.refusalToForward(2, ID, bulk(1, 1)).outcome());
+        assertNull(refusal(1));
+        bulkApplied = true;
+        assertNull(versions.refusal(ID, bulk(1, 1)));
+    }
+
+    @Test
+    void eachCommandOfABulkWriteIsChecked() {
+        node.meets(3, false, 1);
+        assertNull(versions.refusal(ID, bulk(1, 1)));
+        assertTrue(versions.refusal(ID, bulk(1, 2)).getMessage().contains("member 'n3'"));
     }
 }

@@ -27,6 +27,7 @@ import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.raft.EntryKind;
+import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,8 @@ class WriteRouterTest {
                 proposals,
                 sessions,
                 coordinator.placement(),
-                new CommandCompatibility(node, new Numbered()),
+                new CommandCompatibility(
+                        node, new Numbered(), new BulkCompatibility(node, () -> Membership.NONE, () -> false)),
                 seed);
         calls.leaderIs(LEADER, false, 0);
         return calls;

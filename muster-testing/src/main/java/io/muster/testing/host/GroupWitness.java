@@ -2,8 +2,10 @@ package io.muster.testing.host;
 
 import io.muster.CommandId;
 import io.muster.raft.InvariantViolation;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -26,6 +28,8 @@ final class GroupWitness {
 
     private final String name;
     private final TreeMap<Long, Step> steps = new TreeMap<>();
+    // The second and later commands of bulk writes, by index.
+    private final Map<Long, List<Step>> laterParts = new HashMap<>();
     private final Map<CommandId, Long> executed = new HashMap<>();
     // real time at which the first replica had applied an entry, of the first entries only
     private final Map<Long, Long> timed = new HashMap<>();
@@ -89,10 +93,20 @@ final class GroupWitness {
      *
      * @param before index of the command that it has applied before, 0 for none
      * @param index index of this one
+     * @param part its position within the entry, from 0
      * @param step what came of it
      * @throws InvariantViolation if another replica, or another life of this one, has come to something else
      */
-    void applied(long before, long index, Step step) {
+    void applied(long before, long index, int part, Step step) {
+        if (part > 0) {
+            List<Step> known = laterParts.computeIfAbsent(index, any -> new ArrayList<>());
+            if (part > known.size()) {
+                known.add(step);
+            } else {
+                compare(index, known.get(part - 1), step);
+            }
+            return;
+        }
         Step first = steps.putIfAbsent(index, step);
         if (first != null) {
             compare(index, first, step);
@@ -115,7 +129,8 @@ final class GroupWitness {
      * @throws InvariantViolation if it is not the state that was computed there
      */
     void loaded(long index, String life, SortedMap<String, Long> digests) {
-        Step first = steps.get(index);
+        List<Step> parts = laterParts.get(index);
+        Step first = parts == null ? steps.get(index) : parts.getLast();
         if (first == null) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.muster.testing.host;
 
+import io.muster.BulkResult;
 import io.muster.ClusterStatus;
 import io.muster.CommandId;
 import io.muster.CommandResult;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,7 @@ final class WatchedGroup implements Group {
     private final WatchedHandler replica;
     private final CallHistory history;
     private final Thread owner;
-    private final Map<CallHistory.Call, CompletableFuture<CommandResult>> open;
+    private final Map<CallHistory.Call, CompletableFuture<?>> open;
 
     WatchedGroup(String node, Group group, WatchedHandler replica, CallHistory history, Thread owner) {
         this(node, group, replica, history, owner, new LinkedHashMap<>());
@@ -41,7 +43,7 @@ final class WatchedGroup implements Group {
             WatchedHandler replica,
             CallHistory history,
             Thread owner,
-            Map<CallHistory.Call, CompletableFuture<CommandResult>> open) {
+            Map<CallHistory.Call, CompletableFuture<?>> open) {
         this.node = node;
         this.group = group;
         this.replica = replica;
@@ -136,6 +138,48 @@ final class WatchedGroup implements Group {
         });
         history.ended(call, seen[0]);
         return answer;
+    }
+
+    @Override
+    public CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
+        check(owner);
+        CompletableFuture<BulkResult<byte[]>> answer = group.submitAll(commands, options);
+        CallHistory.Call call = begin(commands.getFirst(), options);
+        open.put(call, answer);
+        var unused = answer.whenComplete((results, failure) -> {
+            open.remove(call);
+            history.ended(call, first(results), failure instanceof CompletionException ? failure.getCause() : failure);
+        });
+        return answer;
+    }
+
+    @Override
+    public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
+        if (commands.isEmpty()) {
+            return group.callAll(commands, options);
+        }
+        CallHistory.Call call = begin(commands.getFirst(), options);
+        try {
+            BulkResult<byte[]> results = group.callAll(commands, options);
+            history.ended(call, first(results), null);
+            return results;
+        } catch (RuntimeException failure) {
+            history.ended(call, null, failure);
+            throw failure;
+        }
+    }
+
+    @Override
+    public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
+        check(owner);
+        return group.writeAll(commands, options);
+    }
+
+    /** In the history, the first command of a bulk write stands for its entry. */
+    private static @Nullable CommandResult first(@Nullable BulkResult<byte[]> results) {
+        return results == null || results.failure(0).isPresent()
+                ? null
+                : new CommandResult(results.index(), results.get(0));
     }
 
     @Override

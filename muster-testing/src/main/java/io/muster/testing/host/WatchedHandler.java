@@ -26,6 +26,8 @@ final class WatchedHandler implements CommandHandler {
     private final SimScheduler scheduler;
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private long position;
+    // The position of the last command within its entry; above 0 only in a bulk write.
+    private int part;
 
     WatchedHandler(CommandHandler replica, String life, GroupWitness witness, SimScheduler scheduler) {
         this.replica = replica;
@@ -42,15 +44,19 @@ final class WatchedHandler implements CommandHandler {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
         byte[] given = command.clone();
-        witness.letTimePass(context.index());
+        if (position != context.index()) {
+            witness.letTimePass(context.index());
+        }
         byte[] result = within(command, context);
         witness.timePassed(context.index());
         long before = position;
         position = context.index();
+        part = position == before ? part + 1 : 0;
         try {
             witness.applied(
                     before,
                     position,
+                    part,
                     new GroupWitness.Step(
                             life,
                             replica.describe(given),
@@ -83,6 +89,26 @@ final class WatchedHandler implements CommandHandler {
         } finally {
             thread.setContextClassLoader(outer);
         }
+    }
+
+    @Override
+    public void batchApplied(long first, long last, long term) {
+        Thread thread = Thread.currentThread();
+        ClassLoader outer = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            replica.batchApplied(first, last, term);
+        } catch (RuntimeException | Error e) {
+            scheduler.fail(new InvariantViolation("S20", life + " halted in its batch hook, which threw " + e));
+            throw e;
+        } finally {
+            thread.setContextClassLoader(outer);
+        }
+    }
+
+    @Override
+    public void opened(long lastIndex, long lastTerm) {
+        replica.opened(lastIndex, lastTerm);
     }
 
     @Override

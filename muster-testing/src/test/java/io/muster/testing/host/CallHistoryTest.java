@@ -26,6 +26,7 @@ class CallHistoryTest {
         group.applied(
                 before,
                 index,
+                0,
                 new GroupWitness.Step(
                         life,
                         "Ledger.add(int)",
@@ -189,6 +190,7 @@ class CallHistoryTest {
                 () -> group.applied(
                         2,
                         3,
+                        0,
                         new GroupWitness.Step(
                                 "n1", "Ledger.add(int)", bytes(1), new CommandId(7, 2), bytes(11), new TreeMap<>())));
     }

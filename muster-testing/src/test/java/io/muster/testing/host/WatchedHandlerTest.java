@@ -56,7 +56,7 @@ class WatchedHandlerTest {
     void aStateThatIsLoadedWronglyIsNoticedThoughNoWriteFollows() throws IOException {
         SortedMap<String, Long> computed = new TreeMap<>(Map.of("stock", 5L));
         witness.applied(
-                0, 3, new GroupWitness.Step("n1", "add", new byte[0], new CommandId(1, 1), new byte[0], computed));
+                0, 3, 0, new GroupWitness.Step("n1", "add", new byte[0], new CommandId(1, 1), new byte[0], computed));
         load(3, 5);
         assertNull(witness.found());
         load(3, 4);

@@ -21,6 +21,7 @@ public final class ReplicatedBean<T> {
     private final Map<Signature, BeanMethod> methods;
     private final ObjectState state;
     private final @Nullable SnapshotMethods own;
+    private final @Nullable BatchHook batchHook;
 
     /** The name and parameter types that identify a method within a class. */
     public record Signature(String name, List<Class<?>> parameters) {
@@ -35,13 +36,15 @@ public final class ReplicatedBean<T> {
             String group,
             Map<Signature, BeanMethod> methods,
             ObjectState state,
-            @Nullable SnapshotMethods own) {
+            @Nullable SnapshotMethods own,
+            @Nullable BatchHook batchHook) {
         this.type = type;
         this.name = name;
         this.group = group;
         this.methods = Map.copyOf(methods);
         this.state = state;
         this.own = own;
+        this.batchHook = batchHook;
     }
 
     /** The type as all extensions have left it. */
@@ -71,6 +74,11 @@ public final class ReplicatedBean<T> {
     /** How it carries what its transient fields hold; null if it does not. */
     public @Nullable SnapshotMethods own() {
         return own;
+    }
+
+    /** Returns the {@code @ApplyBatch} method, or null if the bean has none. */
+    public @Nullable BatchHook batchHook() {
+        return batchHook;
     }
 
     /** The methods that the router takes, in no order. */

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
+import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.Frozen;
@@ -16,6 +17,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,7 +50,9 @@ public final class BeanStateMachine implements CommandHandler {
     private final CommandTable table;
     private String lastCommand = "";
     private final List<ReplicatedBean<?>> beans;
+    private final List<ReplicatedBean<?>> hooked;
     private final ReplicaInstances plain;
+    private final EventQueue events;
     /** By name of the bean. */
     private final SortedMap<String, BeanState> states = new TreeMap<>();
     /** Names of all commands that were ever applied, by number. */
@@ -58,7 +62,10 @@ public final class BeanStateMachine implements CommandHandler {
     /** Not null while a write with rollback is applied. */
     private @Nullable Rollback rollback;
 
-    public BeanStateMachine(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
+    public BeanStateMachine(
+            Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain, EventQueue events) {
+        this.events = events;
+        this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
         this.table = table;
         this.beans = beans;
@@ -69,7 +76,8 @@ public final class BeanStateMachine implements CommandHandler {
     }
 
     @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
+    public byte[] apply(byte[] command, ApplyContext entry) {
+        EventBuffer context = new EventBuffer(entry);
         lastTime = context.time();
         CommandTable.Call call = table.decode(command, context.index());
         applied.putIfAbsent(call.command().number(), call.command().name());
@@ -85,11 +93,34 @@ public final class BeanStateMachine implements CommandHandler {
             byte[] result = invoke(call.command().bean(), method, arguments, context);
             if (undo != null && ResultCodec.isFailure(result)) {
                 undo.restore();
+            } else {
+                context.release(events);
             }
             return result;
         } finally {
             rollback = null;
         }
+    }
+
+    @Override
+    public void opened(long lastIndex, long lastTerm) {
+        events.opened(lastIndex, lastTerm);
+    }
+
+    @Override
+    public void batchApplied(long first, long last, long term) {
+        for (ReplicatedBean<?> bean : hooked) {
+            BatchHook hook = Objects.requireNonNull(bean.batchHook());
+            Object[] arguments = hook.takesRange() ? new Object[] {first, last, term} : new Object[0];
+            try {
+                // The scope of a read, in which the router rejects writes.
+                new ReplicaScope(node, bean.group(), null, lastTime)
+                        .run(() -> hook.invoker().invoke(plain.of(bean), arguments));
+            } catch (Throwable e) {
+                throw new IllegalStateException(hook.where() + " failed: " + e, e);
+            }
+        }
+        events.flush(last);
     }
 
     /** Called before a write runs on a bean, so that a rollback of the current command covers that bean. */
@@ -222,6 +253,7 @@ public final class BeanStateMachine implements CommandHandler {
             state.read(in);
         }
         in.finish();
+        events.loaded();
     }
 
     private void readCommands(Unpacker in) {

@@ -8,6 +8,7 @@ import io.muster.Group;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.cdi.Bulk;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
@@ -22,6 +23,7 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.read.ReadOptions;
 import jakarta.interceptor.InvocationContext;
+import java.lang.reflect.Array;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -98,8 +100,15 @@ public final class CallRouter {
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
     private @Nullable Object write(InvocationContext call, ReplicatedBean<?> bean, WriteMethod method)
             throws Exception {
-        Group group = groupOf(bean, CallerContext.of(call));
+        CallerContext caller = CallerContext.of(call);
+        Group group = groupOf(bean, caller);
         WriteInvocation attempt = WriteInvocation.of(call, method, defaults.writeTimeout());
+        Bulk.Recording bulk = caller.bulk();
+        if (bulk != null) {
+            byte[] command = encode(call, bean, method, attempt);
+            bulk.accept(new BulkCall(this, group, method, defaults.writeTimeout(), command));
+            return placeholder(call.getMethod().getReturnType(), method);
+        }
         if (method.invoker().isAsync()) {
             return submit(call, bean, method, group, attempt)
                     .handle((result, failure) -> later(method, attempt, result, failure));
@@ -115,6 +124,15 @@ public final class CallRouter {
             throw attempt.failed(e);
         }
         return open(method, attempt, result);
+    }
+
+    /** Returns what a write returns while it is recorded. Interceptors may need a stage, and callers unbox. */
+    @SuppressWarnings("FutureReturnValueIgnored") // It is the result of the call.
+    private static @Nullable Object placeholder(Class<?> type, WriteMethod method) {
+        if (method.invoker().isAsync()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
     }
 
     private CompletableFuture<CommandResult> submit(

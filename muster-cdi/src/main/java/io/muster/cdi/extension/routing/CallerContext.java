@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.routing;
 
+import io.muster.cdi.Bulk;
 import io.muster.cdi.CallOptions;
 import io.muster.read.ClientSession;
 import jakarta.interceptor.InvocationContext;
@@ -11,13 +12,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param block the enclosing options block, or null
  * @param session the caller's session
+ * @param bulk the enclosing block of {@link Bulk#add}, or null
  */
-public record CallerContext(CallOptions.@Nullable Block block, ClientSession session) {
+public record CallerContext(CallOptions.@Nullable Block block, ClientSession session, Bulk.@Nullable Recording bulk) {
     private static final String NAME = "io.muster.cdi.caller";
 
     /** Notes who calls, on his own thread. */
     public static void note(InvocationContext call, ClientSession session) {
-        call.getContextData().put(NAME, new CallerContext(CallOptions.current().orElse(null), session));
+        call.getContextData()
+                .put(
+                        NAME,
+                        new CallerContext(
+                                CallOptions.current().orElse(null),
+                                session,
+                                Bulk.recording().orElse(null)));
     }
 
     /** Who has made a call. */

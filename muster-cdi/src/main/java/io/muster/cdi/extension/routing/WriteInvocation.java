@@ -58,6 +58,15 @@ public final class WriteInvocation {
         return attempt;
     }
 
+    /** Begins the commit of a bulk write, with the options of the calling thread. */
+    static WriteInvocation ofBulk(Duration fallback) {
+        CallOptions.Block block = CallOptions.current().orElse(null);
+        return new WriteInvocation(
+                block,
+                "Bulk.commit()",
+                block == null ? fallback : block.timeout().orElse(fallback));
+    }
+
     private void begin() {
         if (open) {
             overlapped = true;

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
+import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -42,19 +43,8 @@ final class CodeCheck {
     /** Checks every read. */
     void reads() {
         for (Method read : table.reads().values()) {
-            Set<String> wrong = new LinkedHashSet<>();
-            CodeWalk.Reach reach = walk.from(read, javaClass, call -> writeOf(call) == null);
-            for (CodeWalk.Step step : reach.steps()) {
-                String stored = storedField(step);
-                if (stored != null) {
-                    wrong.add("stores to " + stored);
-                }
-                Method write = writeOf(step);
-                if (write != null) {
-                    wrong.add("calls the @Write " + step.type().getSimpleName() + "." + write.getName());
-                }
-            }
-            for (String what : wrong) {
+            CodeWalk.Reach reach = untilWrites(read);
+            for (String what : changes(reach)) {
                 problems.error(
                         1105,
                         table.where(read),
@@ -65,6 +55,51 @@ final class CodeCheck {
                         1415,
                         table.where(read),
                         "could not be analyzed completely; the remaining code is not checked for state changes");
+            }
+        }
+    }
+
+    /** Describes the assignments to state fields and the calls of writes that a method can make. */
+    Set<String> changes(Method method) {
+        return changes(untilWrites(method));
+    }
+
+    private CodeWalk.Reach untilWrites(Method method) {
+        return walk.from(method, javaClass, call -> writeOf(call) == null);
+    }
+
+    private Set<String> changes(CodeWalk.Reach reach) {
+        Set<String> wrong = new LinkedHashSet<>();
+        for (CodeWalk.Step step : reach.steps()) {
+            String stored = storedField(step);
+            if (stored != null) {
+                wrong.add("stores to " + stored);
+            }
+            Method write = writeOf(step);
+            if (write != null) {
+                wrong.add("calls the @Write " + step.type().getSimpleName() + "." + write.getName());
+            }
+        }
+        return wrong;
+    }
+
+    /**
+     * Warns of writes that fire CDI events. Such an event cannot simply be deferred: its observers may call writes,
+     * which are then part of the logged command.
+     */
+    void firedEvents() {
+        for (Method write : table.writes().values()) {
+            boolean fires = walk.from(write, javaClass, call -> true).steps().stream()
+                    .anyMatch(step -> step.use().isCall()
+                            && step.type() == Event.class
+                            && step.use().name().startsWith("fire"));
+            if (fires) {
+                problems.warning(
+                        1601,
+                        table.where(write),
+                        "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
+                                + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
+                                + " after the write");
             }
         }
     }

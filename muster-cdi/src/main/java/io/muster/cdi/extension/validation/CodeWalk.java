@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import jakarta.enterprise.event.Event;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -111,6 +112,10 @@ final class CodeWalk {
 
     private static @Nullable Class<?> load(String internalName, Class<?> from) {
         String name = internalName.replace('/', '.');
+        if (name.equals(Event.class.getName())) {
+            // Reported as a step, but not followed.
+            return Event.class;
+        }
         if (name.startsWith("[") || FOREIGN.stream().anyMatch(name::startsWith)) {
             return null;
         }

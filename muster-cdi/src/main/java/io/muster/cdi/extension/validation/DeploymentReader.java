@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.cdi.Replicated;
+import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
@@ -163,7 +164,9 @@ public final class DeploymentReader {
         FlowCheck flow = new FlowCheck(javaClass, table, code, injected::contains, problems);
         flow.reads();
         flow.writes(onlyWarn, own != null);
-        return new ReplicatedBean<>(type, name(type), annotation.group(), methods, state, own);
+        check.firedEvents();
+        BatchHook hook = BatchHookReader.read(javaClass, table, check, flow, problems);
+        return new ReplicatedBean<>(type, name(type), annotation.group(), methods, state, own, hook);
     }
 
     private void checkNames(List<ReplicatedBean<?>> beans) {

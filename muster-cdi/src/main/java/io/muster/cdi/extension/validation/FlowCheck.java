@@ -6,7 +6,9 @@ import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -39,6 +41,14 @@ final class FlowCheck {
                                     + ", which would change one replica only. Make it a @Write, or change a"
                                     + " copy")));
         }
+    }
+
+    /** Describes the changes that a method can make to the contents of state fields. */
+    List<String> changes(Method method) {
+        List<String> changes = new ArrayList<>();
+        analyze(method, false).ifPresent(findings -> findings.changes()
+                .forEach((field, operation) -> changes.add("changes the contents of " + field + " by " + operation)));
+        return changes;
     }
 
     /**

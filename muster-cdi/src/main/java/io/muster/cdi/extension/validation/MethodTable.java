@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.Read;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
@@ -178,6 +179,9 @@ public final class MethodTable {
         }
         if (is(method, Snapshot.class) || is(method, Restore.class)) {
             return; // SnapshotMethodReader checks them
+        }
+        if (is(method, ApplyBatch.class)) {
+            return; // BatchHookReader checks it
         }
         boolean write = is(method, Write.class);
         boolean read = is(method, Read.class);

@@ -42,7 +42,8 @@ final class SnapshotMethodReader {
         return save == null || load == null ? null : new SnapshotMethods(save, load);
     }
 
-    private static List<Method> annotated(Class<?> type, MethodTable table, Class<? extends Annotation> annotation) {
+    /** Returns the methods with an annotation, without overridden ones. */
+    static List<Method> annotated(Class<?> type, MethodTable table, Class<? extends Annotation> annotation) {
         List<Method> found = new ArrayList<>();
         Set<Signature> overridden = new HashSet<>();
         for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {

@@ -163,7 +163,11 @@ class BeanStateTest {
             ReplicaInstances plain = new ReplicaInstances(deployment.beans(), manager, deployment.byClass());
             plain.inject();
             CommandTable table = new CommandTable("default", deployment.beans());
-            return new Replica(deployment, plain, new BeanStateMachine("node", table, deployment.beans(), plain));
+            return new Replica(
+                    deployment,
+                    plain,
+                    new BeanStateMachine(
+                            "node", table, deployment.beans(), plain, new EventQueue("default", false, event -> {})));
         }
 
         byte[] command(String bean, String id, Object... arguments) {

@@ -1,0 +1,158 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.Host;
+import io.muster.cdi.EventsMissed;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the events of one group's writes from the applier to the CDI observers, each at most once.
+ *
+ * <p>This is not a {@link io.muster.Subscriber}, because a node applies entries before its groups can be subscribed to.
+ * A thread exists only while events wait.
+ */
+public final class EventQueue {
+    /** If this many events wait, the next batch is dropped with them. */
+    static final int WAITING_MAX = 10_000;
+
+    private static final Logger LOG = System.getLogger("io.muster.cdi");
+
+    private final EventsMissed missed;
+    private final boolean reportsMissed;
+    private final Consumer<Object> observers;
+
+    // Confined to the applier, after the start.
+    private final List<Object> batch = new ArrayList<>();
+    private long storedIndex;
+    private long storedTerm;
+    private long flushed;
+
+    // Guarded by this.
+    private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+    private @Nullable Host host;
+    private boolean delivering;
+    private boolean overflowing;
+
+    /**
+     * Creates the queue of a group.
+     *
+     * @param reportsMissed whether the application observes {@link EventsMissed}
+     * @param observers fires an event
+     */
+    public EventQueue(String group, boolean reportsMissed, Consumer<Object> observers) {
+        this.missed = new EventsMissed(group);
+        this.reportsMissed = reportsMissed;
+        this.observers = observers;
+    }
+
+    /**
+     * Records the end of the stored log. A node applies only stored entries, so an earlier process cannot have
+     * delivered anything beyond it. The term exempts new entries that replace an uncommitted end of that log.
+     */
+    void opened(long lastIndex, long lastTerm) {
+        storedIndex = lastIndex;
+        storedTerm = lastTerm;
+    }
+
+    /** Adds an event to the current batch, unless its entry is being replayed. */
+    void add(long index, long term, Object event) {
+        if (index <= flushed) {
+            // The repair of a diverged replica applies entries again.
+            return;
+        }
+        if (index > storedIndex || term > storedTerm) {
+            batch.add(event);
+        } else if (reportsMissed && (batch.isEmpty() || !batch.getLast().equals(missed))) {
+            batch.add(missed);
+        }
+    }
+
+    /** Reports that a snapshot has replaced the state. */
+    void loaded() {
+        if (reportsMissed) {
+            batch.add(missed);
+            flush(flushed);
+        }
+    }
+
+    /** Hands the current batch, which ends at an index, to the delivering thread. */
+    void flush(long index) {
+        flushed = Math.max(flushed, index);
+        if (!batch.isEmpty()) {
+            enqueue();
+            batch.clear();
+            deliverLater();
+        }
+    }
+
+    private synchronized void enqueue() {
+        if (waiting.size() < WAITING_MAX) {
+            waiting.addAll(batch);
+            return;
+        }
+        if (!overflowing) {
+            overflowing = true;
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0701 dropping events of group " + missed.group() + " because " + waiting.size()
+                            + " are waiting: make the observers faster, or move their work to other threads");
+        }
+        waiting.clear();
+        if (reportsMissed) {
+            waiting.add(missed);
+        }
+    }
+
+    /** Begins the delivery, once observers can call the beans. */
+    public void start(Host nodeHost) {
+        synchronized (this) {
+            host = nodeHost;
+        }
+        deliverLater();
+    }
+
+    /** Ends the delivery after the current event. */
+    public synchronized void stop() {
+        host = null;
+    }
+
+    private synchronized void deliverLater() {
+        if (host == null || delivering || waiting.isEmpty()) {
+            return;
+        }
+        try {
+            host.start("muster-bean-events", this::deliver);
+            delivering = true;
+        } catch (OutOfMemoryError e) {
+            // The thread limit must not halt the applier. The next batch tries again.
+            LOG.log(Level.WARNING, "MUSTER-0207 cannot start thread muster-bean-events: " + e.getMessage());
+        }
+    }
+
+    private synchronized @Nullable Object next() {
+        Object event = host == null ? null : waiting.pollFirst();
+        overflowing &= event != null;
+        return event;
+    }
+
+    private void deliver() {
+        try {
+            for (Object event = next(); event != null; event = next()) {
+                observers.accept(event);
+                // The next observer must not inherit an interrupt.
+                Thread.interrupted();
+            }
+        } finally {
+            synchronized (this) {
+                delivering = false;
+            }
+            // Events may have arrived meanwhile, or an Error from an observer may be ending this thread.
+            deliverLater();
+        }
+    }
+}

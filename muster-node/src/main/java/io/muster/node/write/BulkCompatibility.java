@@ -1,0 +1,77 @@
+package io.muster.node.write;
+
+import io.muster.CommandId;
+import io.muster.MusterException;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodePorts;
+import io.muster.raft.Membership;
+import io.muster.wire.HandshakeInfo;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps bulk writes out of a group's log until every member has shown that it can apply them.
+ *
+ * <p>A command number cannot show this, because a node with plain state machines lists no numbers. The check ends with
+ * the first applied bulk write, so that an absent member does not block later ones.
+ */
+@ConfinedTo("loop")
+public final class BulkCompatibility {
+    private final NodePorts node;
+    private final Supplier<Membership> members;
+    private final BooleanSupplier applied;
+
+    /**
+     * Creates the check of one group.
+     *
+     * @param members returns the group's newest configuration
+     * @param applied returns whether the group has ever applied a bulk write
+     */
+    public BulkCompatibility(NodePorts node, Supplier<Membership> members, BooleanSupplier applied) {
+        this.node = node;
+        this.members = members;
+        this.applied = applied;
+    }
+
+    /** Returns why this leader cannot append a bulk write, or null if it can. */
+    @Nullable
+    MusterException refusal(@Nullable CommandId id) {
+        if (applied.getAsBoolean()) {
+            return null;
+        }
+        for (Membership.Member member : members.get().members()) {
+            MemberInfo info = MemberInfo.of(member);
+            if (member.key() == node.self()
+                    || node.peerAdmission().peerRegistry().witness(member.key(), info)) {
+                continue;
+            }
+            if (handshake(member.key()) == null) {
+                return CommandCompatibility.unmet(info.id(), id);
+            }
+            if (isOlder(member.key())) {
+                return CommandCompatibility.lacks(info.id(), "bulk writes", id);
+            }
+        }
+        return null;
+    }
+
+    /** Returns why a bulk write cannot be forwarded to a leader, or null if it can. */
+    @Nullable
+    MusterException refusalToForward(long leader, CommandId id) {
+        return isOlder(leader)
+                ? CommandCompatibility.lacks(String.valueOf(node.nameOf(leader)), "bulk writes", id)
+                : null;
+    }
+
+    /** Every release that accepts requests between nodes also applies bulk writes. */
+    private boolean isOlder(long peer) {
+        HandshakeInfo shown = handshake(peer);
+        return shown != null && !shown.requests();
+    }
+
+    private @Nullable HandshakeInfo handshake(long peer) {
+        return node.peerAdmission().peerRegistry().of(peer);
+    }
+}
