@@ -30,8 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class NodeGauges {
-    /** Right after the node has started, and before observers of the application, whose failure ends an event. */
-    private static final int EARLY = Interceptor.Priority.LIBRARY_BEFORE + 10;
+    /**
+     * After the node has started and Helidon has set up its registry (at {@code LIBRARY_BEFORE + 10}), and before the
+     * application's observers, whose failure ends an event.
+     */
+    private static final int EARLY = Interceptor.Priority.LIBRARY_BEFORE + 20;
 
     /** How long the gauges share one collection. */
     private static final long SCRAPE_NANOS = 250_000_000L;
