@@ -1,6 +1,7 @@
 package io.muster.mvstore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.DataDirectory;
@@ -9,8 +10,12 @@ import io.muster.Preset;
 import io.muster.StateMachine;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +74,28 @@ final class MvBackupTest {
         }
         try (MusterNode node = start(directory.resolve("new"))) {
             assertEquals(2501, node.group("default").<Integer>write(1, TIMEOUT));
+        }
+    }
+
+    @Test
+    void writesAndSnapshotsGoOnWhileABackupStreams(@TempDir Path directory) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (MusterNode node = start(directory.resolve("old"))) {
+            node.group("default").write(2500, TIMEOUT);
+            OutputStream slow = new FilterOutputStream(bytes) {
+                @Override
+                public void write(byte[] source, int offset, int length) {
+                    node.group("default").write(1, TIMEOUT);
+                    node.administration().snapshot("default", TIMEOUT);
+                    bytes.write(source, offset, length);
+                }
+            };
+            node.administration().backup(slow, TIMEOUT);
+            assertTrue(node.group("default").<Integer>write(0, TIMEOUT) > 2502);
+        }
+        DataDirectory.at(directory.resolve("new")).restore(new ByteArrayInputStream(bytes.toByteArray()));
+        try (MusterNode node = start(directory.resolve("new"))) {
+            assertEquals(2500, node.group("default").<Integer>write(0, TIMEOUT));
         }
     }
 }

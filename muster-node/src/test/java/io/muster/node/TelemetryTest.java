@@ -38,7 +38,8 @@ final class TelemetryTest extends WithCluster {
 
     @Test
     void oneTraceFollowsAWriteFromItsCallerToTheLeaderAndEveryReplica() {
-        cluster = Cluster.started(directory, 3);
+        cluster = Cluster.of(directory, 3).with("muster.log.fsync", "group");
+        cluster.startFirst(3);
         cluster.awaitVoters(3);
         cluster.running().forEach(this::export);
         Cluster.Member leader = cluster.leader();
