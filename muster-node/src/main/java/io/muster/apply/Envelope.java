@@ -284,17 +284,6 @@ public final class Envelope {
         return decodeCommand(Payload.wrap(envelope)).commands();
     }
 
-    /**
-     * Finds what an envelope carries.
-     *
-     * @param envelope a COMMAND envelope
-     * @return bytes of the command, as the handler gets them
-     * @throws MalformedEnvelopeException if it is none
-     */
-    public static byte[] command(byte[] envelope) {
-        return decodeCommand(Payload.wrap(envelope)).bytes();
-    }
-
     static Command decodeCommand(Payload payload) {
         ByteBuffer in = payload.asBuffer();
         head(in, COMMAND);
