@@ -66,7 +66,8 @@ start_node() {
     local id=n$1
     setsid "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
         -Dserver.port=$((http_base + $1)) -Dmuster.node.id="$id" -Dmuster.node.port=$((cluster_base + $1)) \
-        ${peers:+"-Dmuster.peers=$peers"} -Dmuster.data.dir="$data/$id" -jar "$jar" >"$data/$id.log" 2>&1 &
+        ${peers:+"-Dmuster.peers=$peers"} -Dmuster.data.dir="$data/$id" -Dmuster.auth.secret-file="$data/secret" \
+        -jar "$jar" >"$data/$id.log" 2>&1 &
     pids+=($!)
 }
 
@@ -103,6 +104,8 @@ if [ -f "$data/nodes" ] && [ "$(cat "$data/nodes")" != "$nodes" ]; then
     fail "$data belongs to a cluster of $(cat "$data/nodes") nodes: start that many, or remove the directory"
 fi
 echo "$nodes" >"$data/nodes"
+# The nodes authenticate each other and encrypt their traffic with this secret.
+[ -s "$data/secret" ] || (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$data/secret")
 peers=
 if [ "$nodes" -gt 1 ]; then
     peers=$(for i in $(seq 1 "$nodes"); do printf '%sn%d=127.0.0.1:%d' "${sep:-}" "$i" $((cluster_base + i)); sep=,; done)

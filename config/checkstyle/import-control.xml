@@ -90,8 +90,12 @@
     <allow pkg="io.muster.(raft|spi|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
+  <subpackage name="tls">
+    <allow pkg="javax.naming"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="transport">
-    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|wire)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|tls|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <!-- Discovery produces the transport's addresses; the transport does not know their source. -->

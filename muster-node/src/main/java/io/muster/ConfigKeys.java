@@ -103,6 +103,11 @@ public final class ConfigKeys {
         public Key {
             choices = List.copyOf(choices);
         }
+
+        /** {@return whether the value is a secret, password or token, which must be masked wherever it is shown} */
+        public boolean secret() {
+            return SecurityKeys.isSecret(name);
+        }
     }
 
     /** {@code muster.preset}. */
@@ -376,13 +381,7 @@ public final class ConfigKeys {
             "warn");
 
     /** {@code muster.tls.mode}. */
-    public static final Key TLS_MODE = choice(
-            "muster.tls.mode",
-            Default.of("off"),
-            "Only `off` is supported; `required` is rejected. Members communicate in plain text,"
-                    + " so keep the cluster port on a trusted network.",
-            "off",
-            "required");
+    public static final Key TLS_MODE = SecurityKeys.MODE;
 
     private static final List<Key> IN_COMPONENTS = List.of(
             PRESET,
@@ -445,8 +444,7 @@ public final class ConfigKeys {
             MembershipKeys.DIVERGENCE,
             SHUTDOWN_TIMEOUT,
             CONFIG_UNKNOWN,
-            CheckKeys.DETERMINISM,
-            TLS_MODE);
+            CheckKeys.DETERMINISM);
 
     private static final List<Key> ALL =
             Stream.concat(IN_COMPONENTS.stream(), extra().stream()).toList();
@@ -458,6 +456,7 @@ public final class ConfigKeys {
         List<Key> keys = new ArrayList<>();
         keys.add(TelemetryKeys.SAMPLE_EVERY);
         keys.add(ClockKeys.MAX_SKEW);
+        keys.addAll(SecurityKeys.ALL);
         keys.addAll(ServiceKeys.ALL);
         return keys;
     }

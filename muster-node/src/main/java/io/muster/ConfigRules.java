@@ -47,13 +47,7 @@ final class ConfigRules {
                     StorageKeys.LOG_FSYNC,
                     "the production preset requires fsync before acknowledging: use group");
         }
-        if (values.choice(ConfigKeys.TLS_MODE).equals("required")) {
-            values.error(
-                    1507,
-                    ConfigKeys.TLS_MODE,
-                    "'required' is not supported in this version: set off, and keep the cluster port on a"
-                            + " trusted network");
-        }
+        SecurityKeys.check(values);
         checkLeadership(config);
         checkPeersTogether(config);
         checkEmpty(config);

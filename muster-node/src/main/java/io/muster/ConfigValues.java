@@ -113,7 +113,7 @@ final class ConfigValues {
     String raw(ConfigKeys.Key key) {
         String value = lookup(key.name());
         boolean address = key.type() == ConfigKeys.Type.PEERS || key.type() == ConfigKeys.Type.ADDRESS;
-        if (value != null && !address && ConfigText.serviceLink(value)) {
+        if (value != null && !address && !key.secret() && ConfigText.serviceLink(value)) {
             error(
                     1511,
                     key,

@@ -3,11 +3,9 @@ package io.muster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +49,7 @@ public record MusterConfig(
 
     /** Copies the bean values, sorted by key. */
     public MusterConfig {
-        beans = Collections.unmodifiableMap(new TreeMap<>(beans));
+        beans = SecurityKeys.masked(beans);
     }
 
     /**

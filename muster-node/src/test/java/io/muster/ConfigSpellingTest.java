@@ -34,11 +34,23 @@ class ConfigSpellingTest {
     void quotesAndCommentsAreRemovedFromEveryKey(String form) {
         for (ConfigKeys.Key key : ConfigKeys.all()) {
             String value = key.unset().computed() ? sample(key) : key.unset().production();
-            assertEquals(
-                    read(key.name(), value).orThrow(),
-                    read(key.name(), form.formatted(value)).orThrow(),
-                    key.name());
+            assertEquals(readWithCompanions(key, value), readWithCompanions(key, form.formatted(value)), key.name());
         }
+    }
+
+    /** Reads a key together with those that it needs. */
+    private static MusterConfig readWithCompanions(ConfigKeys.Key key, String value) {
+        Map<String, String> keys =
+                switch (key.name()) {
+                    case "muster.auth.secondary-secret" -> Map.of("muster.auth.secret", sample(key));
+                    case "muster.tls.certificate", "muster.tls.key", "muster.tls.ca", "muster.tls.password" ->
+                        Map.of("muster.tls.certificate", "c", "muster.tls.key", "k", "muster.tls.ca", "a");
+                    default -> Map.<String, String>of();
+                };
+        return keys.isEmpty()
+                ? read(key.name(), value).orThrow()
+                : MusterConfig.read(name -> name.equals(key.name()) ? value : keys.get(name), keys.keySet())
+                        .orThrow();
     }
 
     private static String sample(ConfigKeys.Key key) {
@@ -48,7 +60,7 @@ class ConfigSpellingTest {
             case INTEGER -> "1";
             case DURATION -> "7s";
             case SIZE -> "32MiB";
-            default -> "n1";
+            default -> key.secret() ? "s".repeat(32) : "n1";
         };
     }
 

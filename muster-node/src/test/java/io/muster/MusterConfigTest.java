@@ -115,8 +115,7 @@ class MusterConfigTest {
                 Map.entry("muster.divergence", "report"),
                 Map.entry("muster.shutdown.timeout", "12s"),
                 Map.entry("muster.config.unknown", "warn"),
-                Map.entry("muster.checks.determinism", "warn"),
-                Map.entry("muster.tls.mode", "off")));
+                Map.entry("muster.checks.determinism", "warn")));
         all.putAll(everyLimit());
         return all;
     }

@@ -21,9 +21,10 @@ final class MetricsCollector {
     private final NodeComponents parts;
     private final Map<String, LongSupplier> gauges;
 
-    MetricsCollector(NodeComponents parts, Transport transport, NodeContext context) {
+    MetricsCollector(NodeComponents parts, Transport transport, NodeContext context, NodeNetwork network) {
         this.parts = parts;
         this.gauges = gauges(transport, context.failureDetector());
+        gauges.putAll(network.gauges());
         ClockGuard clock = context.peerAdmission().clockGuard();
         gauges.put("muster_clock_skew_milliseconds", clock::skewMillis);
         gauges.put("muster_clock_limited_total", clock::limitedEntries);
@@ -77,6 +78,7 @@ final class MetricsCollector {
         if (transport instanceof NioTransport sockets) {
             TransportStats stats = sockets.stats();
             gauges.put("muster_transport_connections", stats::open);
+            gauges.put("muster_transport_plain_connections", stats::plain);
             gauges.put(
                     "muster_transport_messages_total{dir=\"in\",lane=\"control\"}",
                     () -> stats.count(TransportStats.Counter.MESSAGES_IN));

@@ -383,7 +383,7 @@ public final class NodeAssembly {
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
         life.begin(parts, keeper(maker, table, storage));
         RunningNode node = new NodeRuntime(
-                parts, loop.requests(), requests, new MetricsCollector(parts, transport, context), host);
+                parts, loop.requests(), requests, new MetricsCollector(parts, transport, context, network), host);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;
@@ -403,6 +403,7 @@ public final class NodeAssembly {
             health.warning(warning);
             LOG.log(Level.WARNING, warning);
         }
+        health.security(network::warning);
         health.running();
         threads.start();
         LOG.log(

@@ -2,9 +2,12 @@ package io.muster.node;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.Preset;
 import io.muster.apply.Envelope;
 import io.muster.discovery.Discovery;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeLogger;
+import io.muster.tls.TransportSecurity;
 import io.muster.transport.CannotListenException;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.LinkBounds;
@@ -13,8 +16,12 @@ import io.muster.transport.LocalNode;
 import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.ClusterId;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +31,51 @@ final class NodeNetwork {
     private final long schema;
     private final NodeEnvironment environment;
     private final RandomGenerator random;
+    private final @Nullable TransportSecurity security;
 
     NodeNetwork(MusterConfig config, long schema, NodeEnvironment environment, RandomGenerator random) {
         this.config = config;
         this.schema = schema;
         this.environment = environment;
         this.random = random;
+        this.security = TransportSecurity.of(config);
+        String warning = warning();
+        if (warning != null) {
+            System.getLogger(NodeLogger.NAME).log(Level.WARNING, warning);
+        }
+    }
+
+    /** Returns what an operator should know about the security of connections, or null if there is nothing. */
+    @Nullable
+    String warning() {
+        if (security == null) {
+            return config.preset() != Preset.PRODUCTION
+                    ? null
+                    : "MUSTER-0720 the cluster port has no authentication or encryption, so any process"
+                            + " that reaches it can join and read all state. Set muster.auth.secret on all nodes;"
+                            + " 'openssl rand -hex 32' creates one";
+        }
+        String credentials = security.warning();
+        return !security.allowsPlain()
+                ? credentials
+                : "MUSTER-0720 muster.tls.mode is optional, so the cluster port still accepts any"
+                        + " process without authentication. Remove the key once all nodes have credentials"
+                        + (credentials == null ? "" : ". " + credentials);
+    }
+
+    /** Returns the metrics of the credentials, by name. */
+    Map<String, LongSupplier> gauges() {
+        TransportSecurity tls = security;
+        Map<String, LongSupplier> gauges = new TreeMap<>();
+        if (tls != null) {
+            gauges.put("muster_tls_reloads_total", tls::generation);
+            gauges.put("muster_tls_reload_failing", () -> tls.reloadFails() ? 1 : 0);
+            if (tls.secondsUntilExpiry().isPresent()) {
+                gauges.put("muster_tls_certificate_expiry_seconds", () -> tls.secondsUntilExpiry()
+                        .orElseThrow());
+            }
+        }
+        return gauges;
     }
 
     /** Opens a transport; {@code life} is the incarnation in the node metadata, or 0 if there is none. */
@@ -57,7 +103,7 @@ final class NodeNetwork {
         LinkTiming timing = LinkTiming.of(
                 config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
         try {
-            return environment.transport(new TransportConfig(node.host(), port, self, timing, bounds, door));
+            return environment.transport(new TransportConfig(node.host(), port, self, timing, bounds, door, security));
         } catch (CannotListenException e) {
             DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
             said.initCause(e);

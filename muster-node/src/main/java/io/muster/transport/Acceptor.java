@@ -22,14 +22,14 @@ final class Acceptor implements SelectionHandler {
     private static final long PAUSE_NANOS = 100_000_000L;
 
     private final LinkTable table;
-    private final Link.Events events;
+    private final LinkEvents events;
     private final LinkLog log;
     private final ServerSocketChannel channel;
     private final SelectionKey key;
     private long pausedUntil;
     private boolean paused;
 
-    Acceptor(LinkTable table, Link.Events events, Selector selector, ServerSocketChannel channel, LinkLog log)
+    Acceptor(LinkTable table, LinkEvents events, Selector selector, ServerSocketChannel channel, LinkLog log)
             throws IOException {
         this.table = table;
         this.events = events;

@@ -16,6 +16,7 @@ final class Dial {
 
     private int turn;
     private int failures;
+    private boolean plainAttempt;
 
     /** Not before this time; with a look-up running, the end of the wait for it. */
     long notBefore;
@@ -68,6 +69,17 @@ final class Dial {
     /** Counts a failure and returns how many there were in a row. */
     int failed() {
         return ++failures;
+    }
+
+    /** Makes the next attempt, and only that one, a connection without TLS. */
+    void fallBack() {
+        plainAttempt = true;
+    }
+
+    boolean takePlainAttempt() {
+        boolean plain = plainAttempt;
+        plainAttempt = false;
+        return plain;
     }
 
     void succeeded() {

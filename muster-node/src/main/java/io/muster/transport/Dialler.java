@@ -23,7 +23,7 @@ final class Dialler {
     private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
 
     private final LinkTable table;
-    private final Link.Events events;
+    private final LinkEvents events;
     private final Selector selector;
     private final Resolver resolver;
     private final Runnable whenResolved;
@@ -32,7 +32,7 @@ final class Dialler {
 
     Dialler(
             LinkTable table,
-            Link.Events events,
+            LinkEvents events,
             Selector selector,
             Lookups lookups,
             RandomGenerator random,
@@ -176,6 +176,14 @@ final class Dialler {
         }
         dial.notBefore = table.now + pause / 2 + random.nextLong(pause / 2 + 1);
         table.wakeAt(dial.notBefore);
+    }
+
+    /** The peer has not answered with TLS, and this node allows that: dials again at once, without TLS. */
+    void fallBack(Dial dial) {
+        dial.link = null;
+        dial.fallBack();
+        dial.notBefore = table.now;
+        table.wakeAt(table.now);
     }
 
     /** The handshake went well. */

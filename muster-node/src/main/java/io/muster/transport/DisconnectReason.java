@@ -1,5 +1,7 @@
 package io.muster.transport;
 
+import io.muster.tls.TlsFailure;
+import io.muster.wire.FrameException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +65,17 @@ public enum DisconnectReason {
     /** MUSTER-0331: a frame, entry or text exceeds its limit. */
     TOO_LARGE(331, false),
     /** MUSTER-0332: the term is higher than any correct peer can have reached. */
-    ABSURD_TERM(332, false);
+    ABSURD_TERM(332, false),
+    /** MUSTER-0333: one side requires TLS, and the other has no secret or certificate. */
+    TLS_REQUIRED(333, false),
+    /** MUSTER-0334: the peer has a different secret, or a certificate from a CA that is not trusted. */
+    UNTRUSTED(334, false),
+    /** MUSTER-0335: a certificate has expired or is not valid yet. */
+    CERTIFICATE_EXPIRED(335, false),
+    /** MUSTER-0336: the peer's certificate belongs to another node id. */
+    WRONG_CERTIFICATE(336, false),
+    /** MUSTER-0337: the bytes are not valid TLS 1.3, or the TLS handshake exceeds a limit. */
+    TLS_FAILED(337, false);
 
     private final int code;
     private final boolean evidence;
@@ -111,7 +123,11 @@ public enum DisconnectReason {
                     GIVEN_UP,
                     BAD_FRAME,
                     TOO_LARGE,
-                    ABSURD_TERM -> true;
+                    ABSURD_TERM,
+                    TLS_REQUIRED,
+                    UNTRUSTED,
+                    CERTIFICATE_EXPIRED,
+                    WRONG_CERTIFICATE -> true;
             case CLOSED_BY_PEER,
                     RESET,
                     IDLE,
@@ -126,7 +142,28 @@ public enum DisconnectReason {
                     UNKNOWN_MEMBER,
                     TOO_MANY,
                     OTHER_DATA,
-                    OLD_DATA -> false;
+                    OLD_DATA,
+                    TLS_FAILED -> false;
+        };
+    }
+
+    static DisconnectReason of(TlsFailure failure) {
+        return switch (failure.kind()) {
+            case PLAIN -> TLS_REQUIRED;
+            case UNTRUSTED -> UNTRUSTED;
+            case EXPIRED -> CERTIFICATE_EXPIRED;
+            case WRONG_NODE -> WRONG_CERTIFICATE;
+            case PROTOCOL -> TLS_FAILED;
+        };
+    }
+
+    static DisconnectReason of(FrameException failure, boolean established) {
+        return switch (failure.reason()) {
+            case TOO_LARGE -> TOO_LARGE;
+            case ABSURD_TERM -> ABSURD_TERM;
+            case BAD_HELLO -> BAD_HELLO;
+            case WRONG_LENGTH, NOT_A_FRAME, UNKNOWN_KIND, MISPLACED_KIND, CHECKSUM, BAD_VALUE, BAD_RECORD ->
+                established ? BAD_FRAME : BAD_HELLO;
         };
     }
 

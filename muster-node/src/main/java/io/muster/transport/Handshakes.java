@@ -1,9 +1,11 @@
 package io.muster.transport;
 
+import io.muster.tls.TlsFailure;
 import io.muster.wire.FrameException;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Hello;
 import io.muster.wire.HelloCodec;
+import io.muster.wire.LinkFrames;
 import io.muster.wire.NodeKey;
 import io.muster.wire.WireVersion;
 import java.nio.ByteBuffer;
@@ -75,6 +77,12 @@ final class Handshakes {
             throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " from the wrong side");
         }
         Hello theirs = HelloCodec.decode(frame);
+        try {
+            link.channel().checkNodeId(theirs.nodeId());
+        } catch (TlsFailure failure) {
+            link.refuse(DisconnectReason.of(failure), LinkFrames.printable(String.valueOf(failure.getMessage())));
+            return;
+        }
         LocalNode me = table.config.node();
         HandshakeRules.Refusal refusal =
                 dial == null ? HandshakeRules.accept(me, theirs) : HandshakeRules.answer(me, theirs, dial);

@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.tls.TlsFailure;
 import io.muster.wire.FrameCodec;
 import io.muster.wire.FrameException;
 import io.muster.wire.FrameKind;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,21 +34,6 @@ final class Link implements SelectionHandler {
         CLOSED
     }
 
-    /** Receives a link's frames and is notified when it closes. */
-    interface Events {
-        /** The connection stands; the dialling side may speak. */
-        void onOpen(Link link);
-
-        /** A frame of a handshake. */
-        void onHello(Link link, FrameKind kind, ByteBuffer frame);
-
-        /** A message or a call, on an established link. */
-        void onFrame(Link link, ByteBuffer frame);
-
-        /** The link is of no use any more. Called once. */
-        void onEnd(Link link, DisconnectReason reason, String text, boolean established);
-    }
-
     private static final int READ_BYTES_PER_TURN = 1 << 20;
     private static final int DRAIN_BYTES_MAX = 1 << 20;
     private static final long DRAIN_NANOS = 1_000_000_000L;
@@ -56,8 +41,8 @@ final class Link implements SelectionHandler {
     private static final long BYTE_NANOS = 1_000_000_000L >> 18;
 
     private final LinkTable table;
-    private final Events events;
-    private final SocketChannel channel;
+    private final LinkEvents events;
+    private final LinkChannel channel;
     private final SelectionKey key;
     private final @Nullable Dial dial;
     private final InetAddress remoteAddress;
@@ -89,11 +74,11 @@ final class Link implements SelectionHandler {
      * @param key with the interest of the first state; this link becomes its attachment
      * @param dial null if the connection was accepted
      */
-    Link(LinkTable table, Events events, SelectionKey key, InetAddress remoteAddress, @Nullable Dial dial) {
+    Link(LinkTable table, LinkEvents events, SelectionKey key, InetAddress remoteAddress, @Nullable Dial dial) {
         this.table = table;
         this.events = events;
         this.key = key;
-        this.channel = (SocketChannel) key.channel();
+        this.channel = new LinkChannel(key, table.config.security(), dial, () -> table.computed(this));
         this.dial = dial;
         this.remoteAddress = remoteAddress;
         this.remote =
@@ -127,6 +112,10 @@ final class Link implements SelectionHandler {
     /** Who is there, for people: node id and address if dialled, otherwise the address. */
     String remote() {
         return peer == null ? remote : peer.nodeId();
+    }
+
+    LinkChannel channel() {
+        return channel;
     }
 
     InetAddress remoteAddress() {
@@ -229,40 +218,46 @@ final class Link implements SelectionHandler {
     /** Writes what was queued in this turn, unless the socket has been full since an earlier one. */
     void flush() {
         dirty = false;
-        if (state != State.CLOSED && state != State.CONNECTING && (key.interestOps() & SelectionKey.OP_WRITE) == 0) {
+        if (state != State.CLOSED && state != State.CONNECTING && !channel.isInterestedIn(SelectionKey.OP_WRITE)) {
             write();
         }
     }
 
     private void write() {
         try {
+            channel.flush();
             int written = outbox.isEmpty() ? 0 : outbox.writeTo(channel);
             if (written > 0) {
                 spokeAt = table.now;
                 table.stats.add(TransportStats.Counter.BYTES_OUT, written);
                 table.stats.add(TransportStats.Counter.WRITES, 1);
             }
-            if (state == State.DRAINING && outbox.isEmpty()) {
+            if (state == State.DRAINING && outbox.isEmpty() && !channel.hasUnsent()) {
                 channel.shutdownOutput();
             }
-            interest(SelectionKey.OP_WRITE, !outbox.isEmpty());
+            channel.interest(
+                    SelectionKey.OP_WRITE, channel.hasUnsent() || (channel.isEstablished() && !outbox.isEmpty()));
         } catch (IOException e) {
-            end(DisconnectReason.RESET, String.valueOf(e.getMessage()));
+            fail(e);
         }
     }
 
-    private void interest(int operation, boolean wanted) {
-        int present = key.interestOps();
-        int next = wanted ? present | operation : present & ~operation;
-        if (next != present) {
-            key.interestOps(next);
+    /** Reads what the socket or the TLS session has. */
+    void read() {
+        boolean handshaking = !channel.isEstablished();
+        receive();
+        if (state != State.CLOSED && !channel.isPlain()) {
+            channel.interest(SelectionKey.OP_READ, !paused && !channel.isComputing());
+        }
+        if (state != State.CLOSED && (handshaking || channel.hasUnsent())) {
+            write();
         }
     }
 
-    private void read() {
+    private void receive() {
         try {
             int budget = READ_BYTES_PER_TURN;
-            while (budget > 0 && state != State.CLOSED && !paused) {
+            while ((budget > 0 || channel.hasBuffered()) && state != State.CLOSED && !paused) {
                 ByteBuffer space = reader.space();
                 int room = space.remaining();
                 int read = channel.read(space);
@@ -276,13 +271,23 @@ final class Link implements SelectionHandler {
                 budget -= read;
                 table.stats.add(TransportStats.Counter.BYTES_IN, read);
                 take();
-                if (read < room) {
+                if (read < room && !channel.hasBuffered()) {
                     // The socket is empty; if the end of the stream follows, select says so at once.
                     return;
                 }
             }
         } catch (IOException e) {
-            end(DisconnectReason.RESET, String.valueOf(e.getMessage()));
+            fail(e);
+        }
+    }
+
+    /** Ends the link after a failure of the socket or of TLS. */
+    void fail(IOException e) {
+        String text = LinkFrames.printable(String.valueOf(e.getMessage()));
+        if (e instanceof TlsFailure failure && channel.isPlain()) {
+            refuse(DisconnectReason.of(failure), text);
+        } else {
+            end(e instanceof TlsFailure failure ? DisconnectReason.of(failure) : DisconnectReason.RESET, text);
         }
     }
 
@@ -312,7 +317,7 @@ final class Link implements SelectionHandler {
                 dispatch(frame);
             }
         } catch (FrameException e) {
-            refuse(reasonOf(e), String.valueOf(e.getMessage()));
+            refuse(DisconnectReason.of(e, state == State.UP), String.valueOf(e.getMessage()));
         }
     }
 
@@ -374,21 +379,11 @@ final class Link implements SelectionHandler {
         }
     }
 
-    private DisconnectReason reasonOf(FrameException e) {
-        return switch (e.reason()) {
-            case TOO_LARGE -> DisconnectReason.TOO_LARGE;
-            case ABSURD_TERM -> DisconnectReason.ABSURD_TERM;
-            case BAD_HELLO -> DisconnectReason.BAD_HELLO;
-            case WRONG_LENGTH, NOT_A_FRAME, UNKNOWN_KIND, MISPLACED_KIND, CHECKSUM, BAD_VALUE, BAD_RECORD ->
-                state == State.UP ? DisconnectReason.BAD_FRAME : DisconnectReason.BAD_HELLO;
-        };
-    }
-
     private void pause(boolean wanted) {
         if (wanted != paused) {
             paused = wanted;
             table.paused(wanted);
-            interest(SelectionKey.OP_READ, !wanted);
+            channel.interest(SelectionKey.OP_READ, !wanted);
         }
     }
 
@@ -397,6 +392,9 @@ final class Link implements SelectionHandler {
         if (paused && state == State.UP) {
             heardAt = table.now;
             take();
+            if (channel.hasBuffered()) {
+                read();
+            }
         }
     }
 
@@ -449,7 +447,7 @@ final class Link implements SelectionHandler {
         if (state == State.CLOSED || state == State.DRAINING) {
             return;
         }
-        if (state == State.CONNECTING) {
+        if (state == State.CONNECTING || !channel.isEstablished()) {
             end(reason, text);
             return;
         }
@@ -467,7 +465,7 @@ final class Link implements SelectionHandler {
         deadline = table.now + DRAIN_NANOS;
         table.wakeAt(deadline);
         reader.space().clear();
-        interest(SelectionKey.OP_READ, true);
+        channel.interest(SelectionKey.OP_READ, true);
         table.stats.ended(reason, established);
         events.onEnd(this, reason, text, established);
         write();
@@ -483,7 +481,6 @@ final class Link implements SelectionHandler {
         reader.close();
         state = State.CLOSED;
         table.remove(this);
-        key.cancel();
         try {
             channel.close();
         } catch (IOException e) {

@@ -79,7 +79,12 @@ final class LinkLog {
                     GIVEN_UP,
                     BAD_FRAME,
                     TOO_LARGE,
-                    ABSURD_TERM -> Level.WARNING;
+                    ABSURD_TERM,
+                    TLS_REQUIRED,
+                    UNTRUSTED,
+                    CERTIFICATE_EXPIRED,
+                    WRONG_CERTIFICATE,
+                    TLS_FAILED -> Level.WARNING;
         };
     }
 

@@ -1,9 +1,13 @@
 package io.muster.transport;
 
+import io.muster.tls.TlsFailure;
+import io.muster.tls.TransportSecurity;
 import io.muster.wire.FrameLimits;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,10 @@ final class LinkTable {
     /** Time of this turn. */
     long now;
 
+    private final Runnable wakeup;
+    private final Queue<Link> computed = new ConcurrentLinkedQueue<>();
+    private long reloadAt;
+    private long credentials;
     private final List<Link> links = new ArrayList<>();
     private List<Link> dirty = new ArrayList<>();
     private List<Link> flushing = new ArrayList<>();
@@ -30,7 +38,9 @@ final class LinkTable {
 
     private long forgivenAt;
 
-    LinkTable(TransportConfig config, TransportStats stats, long now) {
+    LinkTable(TransportConfig config, TransportStats stats, long now, Runnable wakeup) {
+        this.wakeup = wakeup;
+        this.reloadAt = now;
         this.config = config;
         this.stats = stats;
         this.limits = config.bounds().frames();
@@ -129,6 +139,54 @@ final class LinkTable {
         for (Link link : all()) {
             wakeAt(link.onTimer());
         }
+        countPlain();
+        TransportSecurity security = config.security();
+        if (security != null) {
+            followCredentials(security);
+        }
+    }
+
+    /** Looks for new credentials, and closes the links of peers that they no longer cover. */
+    private void followCredentials(TransportSecurity security) {
+        if (now - reloadAt >= 0) {
+            reloadAt = now + TransportSecurity.RELOAD_INTERVAL.toNanos();
+            security.reloadLater();
+        }
+        wakeAt(reloadAt);
+        long generation = security.generation();
+        if (generation == credentials) {
+            return;
+        }
+        credentials = generation;
+        for (Link link : all()) {
+            try {
+                link.channel().checkAgain();
+            } catch (TlsFailure failure) {
+                // In a rotation the peer has new credentials too and reconnects at once, so this must not start an
+                // election.
+                link.refuse(DisconnectReason.REPLACED, "the credentials have changed");
+            }
+        }
+    }
+
+    /** Reports that the TLS handshake of a link can continue; on any thread. */
+    void computed(Link link) {
+        computed.add(link);
+        wakeup.run();
+    }
+
+    /** Continues the TLS handshakes whose computation has ended. */
+    void continueHandshakes() {
+        for (int left = computed.isEmpty() ? 0 : computed.size(); left > 0; left--) {
+            computed.remove().read();
+        }
+    }
+
+    /** Counts the established links without TLS. */
+    private void countPlain() {
+        stats.plain((int) links.stream()
+                .filter(link -> link.isUp() && link.channel().isPlain())
+                .count());
     }
 
     /** After this node itself has been stopped for a while: what it did not hear is not the fault of its peers. */

@@ -57,12 +57,12 @@ public final class NioTransport implements Transport {
             throws IOException {
         this.nanoClock = nanoClock;
         this.ownKey = config.node().key();
-        this.table = new LinkTable(config, stats, nanoClock.getAsLong());
+        this.table = new LinkTable(config, stats, nanoClock.getAsLong(), this::wakeup);
         this.peers = new PeerTable(ownKey);
         this.log = new LinkLog(config.node().nodeId());
         this.handshakes = new Handshakes(table, peers, log, news::add);
         this.selector = sockets.selector();
-        Link.Events events = new Decisions();
+        LinkEvents events = new Decisions();
         this.dialler = new Dialler(table, events, selector, new Dialler.Lookups(resolver, this::resolved), random, log);
         this.acceptor = new Acceptor(table, events, selector, sockets.listener(), log);
     }
@@ -150,6 +150,7 @@ public final class NioTransport implements Transport {
                 }
             }
             selector.selectedKeys().clear();
+            table.continueHandshakes();
             table.resume();
             if (resolved || table.untilTimer() == 0) {
                 resolved = false;
@@ -345,7 +346,7 @@ public final class NioTransport implements Transport {
     }
 
     /** Routes the events of a link to the component that handles them. */
-    private final class Decisions implements Link.Events {
+    private final class Decisions implements LinkEvents {
         @Override
         public void onOpen(Link link) {
             handshakes.open(link);
@@ -395,6 +396,10 @@ public final class NioTransport implements Transport {
                         lane == Lane.CONTROL
                                 ? hears -> hears.onDisconnected(key, reason)
                                 : hears -> hears.onCallsDisconnected(key, reason));
+            }
+            if (dial != null && dial.link == link && link.channel().mayFallBack()) {
+                dialler.fallBack(dial);
+                return;
             }
             if (dial != null && dial.link == link) {
                 if (reason.lasting()) {

@@ -1,5 +1,8 @@
 package io.muster.transport;
 
+import io.muster.tls.TransportSecurity;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The configuration of a {@link NioTransport}.
  *
@@ -9,9 +12,16 @@ package io.muster.transport;
  * @param timing the timeouts
  * @param bounds the limits
  * @param door who decides about members
+ * @param security the credentials, or null for connections without TLS
  */
 public record TransportConfig(
-        String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds, HandshakePolicy door) {
+        String host,
+        int port,
+        LocalNode node,
+        LinkTiming timing,
+        LinkBounds bounds,
+        HandshakePolicy door,
+        @Nullable TransportSecurity security) {
     /** Default of {@code muster.node.port}. */
     public static final int DEFAULT_PORT = 9993;
 
@@ -33,7 +43,7 @@ public record TransportConfig(
      * @param bounds how much they may take
      */
     public TransportConfig(String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds) {
-        this(host, port, node, timing, bounds, HandshakePolicy.OPEN);
+        this(host, port, node, timing, bounds, HandshakePolicy.OPEN, null);
     }
 
     /**

@@ -50,6 +50,7 @@ public final class TransportStats {
     private final Map<DisconnectReason, LongAdder> disconnects = adders(DisconnectReason.class);
     private final Map<DisconnectReason, LongAdder> refusals = adders(DisconnectReason.class);
     private volatile int open;
+    private volatile int plain;
 
     /** A full map that never changes, so that any thread may read it. */
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
@@ -109,6 +110,15 @@ public final class TransportStats {
 
     void ended(DisconnectReason reason, boolean established) {
         of(established ? disconnects : refusals, reason).increment();
+    }
+
+    /** {@return the number of established connections without TLS, at most one heartbeat interval ago} */
+    public int plain() {
+        return plain;
+    }
+
+    void plain(int connections) {
+        plain = connections;
     }
 
     void open(int connections) {

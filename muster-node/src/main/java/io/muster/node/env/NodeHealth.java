@@ -13,6 +13,7 @@ import io.muster.raft.InvariantViolation;
 import io.muster.snapshot.SnapshotDamagedException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ public final class NodeHealth {
     private volatile @Nullable String warning;
     private volatile @Nullable String damage;
     private volatile @Nullable String lowDisk;
+    private volatile Supplier<@Nullable String> security = () -> null;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
 
     public Phase phase() {
@@ -57,7 +59,12 @@ public final class NodeHealth {
 
     /** What an operator must know although this node works, null if there is nothing. */
     public @Nullable String warning() {
-        return joined(joined(damage, warning), lowDisk);
+        return joined(joined(joined(damage, warning), lowDisk), security.get());
+    }
+
+    /** Sets the source of warnings about the security of connections. */
+    public void security(Supplier<@Nullable String> source) {
+        security = source;
     }
 
     private static @Nullable String joined(@Nullable String first, @Nullable String second) {

@@ -74,6 +74,10 @@ public record Beans(boolean discovery, List<Class<?>> classes) {
 
     /** Whether a key may be about this application: one of a replicated bean that is left out would be a mistake. */
     boolean configures(String key) {
+        // Simulated nodes have no sockets, and the credential files of production need not exist here.
+        if (key.matches("(%[^.]+\\.)?muster\\.(auth|tls)\\..*")) {
+            return false;
+        }
         return discovery
                 || !key.startsWith(ConfigKeys.BEAN_PREFIX)
                 || classes.stream().anyMatch(type -> key.startsWith(ConfigKeys.BEAN_PREFIX + nameOf(type) + "."));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,8 @@ public final class Link {
     private final List<Pump> pumps = new ArrayList<>();
     private Shape shape = Shape.PASS;
     /** Bytes until the cut, -1 if there will be none. */
+    private volatile Consumer<byte[]> tap = bytes -> {};
+
     private long cutIn = -1;
 
     private long passed;
@@ -153,6 +156,19 @@ public final class Link {
             throw new IllegalStateException("no connections are opened in the direction " + name);
         }
         proxy.refuse();
+    }
+
+    /**
+     * Shows an observer all bytes that enter this direction from now on.
+     *
+     * @param observer called with each chunk, in order within a connection, by one thread per connection
+     */
+    public void tap(Consumer<byte[]> observer) {
+        tap = bytes -> observer.accept(bytes.clone());
+    }
+
+    void entered(byte[] bytes) {
+        tap.accept(bytes);
     }
 
     private void change(UnaryOperator<Shape> next) {

@@ -111,6 +111,7 @@ final class Pump {
     }
 
     private boolean take(byte[] bytes) {
+        link.entered(bytes);
         link.lock.lock();
         try {
             while (queued >= QUEUE_BYTES && !closed) {

@@ -1,0 +1,19 @@
+package io.muster.transport;
+
+import io.muster.wire.FrameKind;
+import java.nio.ByteBuffer;
+
+/** Receives a link's frames and is notified when it closes. */
+interface LinkEvents {
+    /** The connection stands; the dialling side may speak. */
+    void onOpen(Link link);
+
+    /** A frame of a handshake. */
+    void onHello(Link link, FrameKind kind, ByteBuffer frame);
+
+    /** A message or a call, on an established link. */
+    void onFrame(Link link, ByteBuffer frame);
+
+    /** The link is of no use any more. Called once. */
+    void onEnd(Link link, DisconnectReason reason, String text, boolean established);
+}
