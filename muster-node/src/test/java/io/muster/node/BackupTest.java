@@ -115,6 +115,7 @@ final class BackupTest {
         return alone(cluster + number)
                 .nodeId("n" + number)
                 .peers(peers)
+                .property("muster.auth.secret", "a secret for the backup test only")
                 .port(Integer.parseInt(ports.address(number - 1).substring("127.0.0.1:".length())));
     }
 

@@ -1,0 +1,75 @@
+# Prometheus alert rules. They assume one scrape job per Muster cluster.
+groups:
+  - name: muster
+    rules:
+      - alert: MusterNoLeader
+        expr: max by (job, group) (muster_raft_is_leader) < 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Group {{ $labels.group }} has no leader. Check that a majority is running and connected."
+
+      - alert: MusterMemberUnreachable
+        expr: muster_members_healthy < on (job, instance) max by (job, instance) (muster_raft_voters)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not reach all voters. Check the network and stopped nodes."
+
+      - alert: MusterReplicasDiverged
+        expr: muster_diverged > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Group {{ $labels.group }} differs on {{ $labels.instance }}. Its log names the write that is not deterministic."
+
+      - alert: MusterUnknownOutcomes
+        expr: increase(muster_outcome_unknown_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Writes on {{ $labels.instance }} keep ending with an unknown outcome. Check the leader and the write timeout."
+
+      - alert: MusterApplyLag
+        expr: muster_raft_commit_index - muster_raft_applied_index > 10000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} applies group {{ $labels.group }} too slowly. Look for a slow write method."
+
+      - alert: MusterSlowFsync
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(muster_fsync_latency_microseconds_bucket[5m]))) > 250000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An fsync on {{ $labels.instance }} takes over 250 ms. Check its disk."
+
+      - alert: MusterDiskLow
+        expr: muster_disk_free_bytes >= 0 < 2^30
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has less than 1 GiB free. Free space or grow the volume."
+
+      - alert: MusterSnapshotsFailing
+        expr: increase(muster_snapshot_total{outcome="failed"}[1h]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A snapshot failed on {{ $labels.instance }}, so its log keeps growing. See MUSTER-0204 in its log."
+
+      - alert: MusterOverloaded
+        expr: rate(muster_overload_refused_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load or raise muster.limits.queue."

@@ -1,0 +1,66 @@
+# For "promtool test rules": each alert fires on its fault, and none on a healthy node.
+rule_files: [../../../../../config/deploy/alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_members_healthy{job="stock",instance="n1"}'
+        values: 2x30
+      - series: 'muster_raft_voters{job="stock",instance="n1"}'
+        values: 3x30
+      - series: 'muster_diverged{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_outcome_unknown_total{job="stock",instance="n1"}'
+        values: 0+1x30
+      - series: 'muster_raft_commit_index{job="stock",instance="n1"}'
+        values: 20000x30
+      - series: 'muster_raft_applied_index{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_fsync_latency_microseconds_bucket{job="stock",instance="n1",le="250000"}'
+        values: 0x30
+      - series: 'muster_fsync_latency_microseconds_bucket{job="stock",instance="n1",le="500000"}'
+        values: 0+9x30
+      - series: 'muster_fsync_latency_microseconds_bucket{job="stock",instance="n1",le="+Inf"}'
+        values: 0+9x30
+      - series: 'muster_disk_free_bytes{job="stock",instance="n1"}'
+        values: 1000x30
+      - series: 'muster_snapshot_total{job="stock",instance="n1",outcome="failed"}'
+        values: 0+1x30
+      - series: 'muster_overload_refused_total{job="stock",instance="n1"}'
+        values: 0+1x30
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MusterNoLeader"}', value: 1}
+          - {labels: '{alertname="MusterMemberUnreachable"}', value: 1}
+          - {labels: '{alertname="MusterReplicasDiverged"}', value: 1}
+          - {labels: '{alertname="MusterUnknownOutcomes"}', value: 1}
+          - {labels: '{alertname="MusterApplyLag"}', value: 1}
+          - {labels: '{alertname="MusterSlowFsync"}', value: 1}
+          - {labels: '{alertname="MusterDiskLow"}', value: 1}
+          - {labels: '{alertname="MusterSnapshotsFailing"}', value: 1}
+          - {labels: '{alertname="MusterOverloaded"}', value: 1}
+  - interval: 1m
+    input_series:
+      - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_members_healthy{job="stock",instance="n1"}'
+        values: 3x30
+      - series: 'muster_raft_voters{job="stock",instance="n1"}'
+        values: 3x30
+      - series: 'muster_diverged{job="stock",instance="n1"}'
+        values: 0x30
+      - series: 'muster_raft_commit_index{job="stock",instance="n1"}'
+        values: 20000x30
+      - series: 'muster_raft_applied_index{job="stock",instance="n1"}'
+        values: 19990x30
+      - series: 'muster_disk_free_bytes{job="stock",instance="n1"}'
+        values: -1x30
+      - series: 'muster_outcome_unknown_total{job="stock",instance="n1"}'
+        values: 5x30
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 20m
+        exp_samples: []
