@@ -57,6 +57,8 @@ class DeploymentFilesTest {
                 FILES.resolve("alerts.yaml"),
                 FILES.resolve("grafana-dashboard.json"),
                 Path.of("../src/site/markdown/telemetry.md"));
+        // Only a node with a certificate has this one.
+        names.remove("muster_tls_certificate_expiry_seconds");
         try (MusterNode node = MusterNode.builder()
                 .preset(Preset.TESTING)
                 .nodeId("n1")

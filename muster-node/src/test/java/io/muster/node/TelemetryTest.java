@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.CommandId;
+import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
@@ -17,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +34,7 @@ final class TelemetryTest extends WithCluster {
     private void export(Cluster.Member member) {
         Tracer tracer = (trace, name, attributes) -> error -> {
             traces.add(trace);
-            spans.add(name + " " + attributes.get("muster.node"));
+            spans.add(trace + " " + name + " " + attributes.get("muster.node"));
         };
         member.node().telemetry().export(tracer, (name, micros) -> {});
     }
@@ -42,10 +45,25 @@ final class TelemetryTest extends WithCluster {
         cluster.startFirst(3);
         cluster.awaitVoters(3);
         cluster.running().forEach(this::export);
-        Cluster.Member leader = cluster.leader();
-        Cluster.Member caller = cluster.others(leader).getFirst();
-        caller.write("a");
-        Await.until("five spans", () -> spans.size() >= 5);
+        Cluster.Member leader;
+        Cluster.Member caller;
+        CommandId id;
+        long term;
+        // On a busy machine an election can overlap the write, which then has another leader.
+        do {
+            leader = cluster.leader();
+            term = leader.leadingTerm();
+            caller = cluster.others(leader).getFirst();
+            id = caller.node().group(Cluster.GROUP).newCommand();
+            caller.write("a", WriteOptions.of(Cluster.TIMEOUT).withCommandId(id));
+        } while (term == 0 || caller.status().term() != term);
+        String trace = "write/" + id + " ";
+        Supplier<List<String>> ofTrace = () -> spans.stream()
+                .filter(span -> span.startsWith(trace))
+                .map(span -> span.substring(trace.length()))
+                .sorted()
+                .toList();
+        Await.until("five spans", () -> ofTrace.get().size() >= 5);
         assertEquals(
                 List.of(
                         "muster.apply n1",
@@ -53,8 +71,7 @@ final class TelemetryTest extends WithCluster {
                         "muster.apply n3",
                         "muster.commit " + leader.id(),
                         "muster.write " + caller.id()),
-                spans.stream().sorted().toList());
-        assertEquals(1, traces.size());
+                ofTrace.get());
         Map<String, Long> metrics = leader.node().metrics();
         for (String kind : List.of("commit", "fsync", "apply")) {
             String name = "muster_" + kind + "_latency_microseconds";
