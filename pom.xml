@@ -23,6 +23,7 @@
     <module>muster-node</module>
     <module>muster-testing</module>
     <module>muster-mvstore</module>
+    <module>muster-services</module>
     <module>muster-cdi</module>
     <module>muster-helidon-example</module>
     <module>muster-bench</module>
@@ -115,6 +116,11 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>muster-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>muster-services</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -174,6 +174,13 @@
     <allow pkg="io.muster.(spi|log|snapshot|record|raft)" regex="true" exact-match="true"/>
   </subpackage>
 
+  <!-- The services see the API, the ports and the codec of the node. ArchitectureTest forbids cycles among them. -->
+  <subpackage name="service">
+    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.service"/>
+  </subpackage>
+
   <!-- The CDI binding sees the API and the codec, but no log, wire format or socket. -->
   <subpackage name="cdi">
     <disallow pkg="jakarta.ws.rs"/>
@@ -182,6 +189,7 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi"/>
+    <allow pkg="io.muster.service"/>
     <subpackage name="extension">
       <!-- Layers: each package may use only packages above it in this list. -->
       <subpackage name="model">
@@ -241,6 +249,7 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi" exact-match="true"/>
+    <allow pkg="io.muster.service(\.(lock|schedule|collection|entity|workflow|topic))?" regex="true" exact-match="true"/>
     <allow pkg="io.muster.example"/>
   </subpackage>
 </import-control>

@@ -9,4 +9,6 @@
   <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](node|cdi[\\/]extension)[\\/]"/>
   <!-- A declarative table has one job, however long it is. -->
   <suppress checks="FileLength" files="[\\/]ConfigKeys\.java$"/>
+  <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->
+  <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
 </suppressions>

@@ -10,5 +10,6 @@
     <exclude name="io.muster.cdi.health.**"/>
     <exclude name="io.muster.cdi.metrics.**"/>
     <exclude name="io.muster.cdi.rest.**"/>
+    <exclude name="io.muster.cdi.service.**"/>
   </scan>
 </beans>

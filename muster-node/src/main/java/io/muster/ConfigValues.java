@@ -194,7 +194,7 @@ final class ConfigValues {
                     && duration.compareTo(Duration.ofMillis(key.high())) <= 0) {
                 return duration;
             }
-            error(1502, key, "'" + ConfigText.shown(value) + "' is out of range: use 1ms to 366d");
+            error(1502, key, "'" + ConfigText.shown(value) + "' is out of range: use " + key.low() + "ms to 366d");
         } catch (IllegalArgumentException e) {
             error(1502, key, String.valueOf(e.getMessage()));
         }

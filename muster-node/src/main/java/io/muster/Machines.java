@@ -44,6 +44,21 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
         return new Machines(handlers, makers);
     }
 
+    /** Returns these groups followed by those of the services, so that the first group is always the application's. */
+    Map<String, CommandHandler> with(Map<String, CommandHandler> services) {
+        Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
+        if (all.isEmpty()) {
+            all.put(MusterNode.DEFAULT_GROUP, CommandHandler.NONE);
+        }
+        services.forEach((name, handler) -> {
+            if (all.putIfAbsent(name, handler) != null) {
+                throw new DeploymentRejectedException(
+                        List.of("MUSTER-1015 group '" + name + "': a service needs this name; rename the group"));
+            }
+        });
+        return all;
+    }
+
     private static void add(
             NodeFactory factory,
             String name,

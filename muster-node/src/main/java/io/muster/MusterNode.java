@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -291,6 +292,7 @@ public final class MusterNode implements AutoCloseable {
         private final Map<String, String> properties = new TreeMap<>();
         private final Map<String, Object> groups = new LinkedHashMap<>();
         private final Map<String, Supplier<? extends StateMachine<?, ?>>> kinds = new TreeMap<>();
+        private Function<MusterConfig, Map<String, CommandHandler>> serviceGroups = config -> Map.of();
         private long schema;
         private Storage storage = Storage.STANDARD;
 
@@ -442,6 +444,17 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
+         * Adds the groups of Muster's services, which follow the application's groups.
+         *
+         * @param handlers creates the handler of each group from the validated configuration
+         * @return this builder
+         */
+        public Builder serviceGroups(Function<MusterConfig, Map<String, CommandHandler>> handlers) {
+            serviceGroups = handlers;
+            return this;
+        }
+
+        /**
          * Registers a kind of group that {@link Administration#createGroup} can create. Register the same kinds on all
          * nodes: a node that lacks a kind does not run its groups.
          *
@@ -490,7 +503,8 @@ public final class MusterNode implements AutoCloseable {
             reading.warnings().forEach(warning -> LOG.log(Level.WARNING, warning::toString));
             MusterConfig config = reading.orThrow();
             Machines machines = Machines.of(groups, kinds);
-            return MusterNode.start(config, machines.groups(), machines.kinds(), schema, storage);
+            return MusterNode.start(
+                    config, machines.with(serviceGroups.apply(config)), machines.kinds(), schema, storage);
         }
     }
 }

@@ -1,28 +1,34 @@
 package io.muster;
 
-import io.muster.ConfigKeys.Default;
-import io.muster.ConfigKeys.Key;
-import io.muster.ConfigKeys.Type;
 import java.util.List;
 
-/** The part of {@link ConfigKeys} that configures the services: locks, collections, schedules and what builds on them. */
+/** The part of {@link ConfigKeys} that configures the services. */
 final class ServiceKeys {
-    static final List<Key> ALL = List.of(
-            new Key(
+    static final List<ConfigKeys.Key> ALL = List.of(
+            new ConfigKeys.Key(
+                    "muster.services",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("those that the application declares or injects"),
+                    "Further services to run, such as `locks,collections`. Needed only for a service that the"
+                            + " application looks up at run time."),
+            new ConfigKeys.Key(
                     "muster.lease.ttl",
-                    Type.DURATION,
-                    1,
+                    ConfigKeys.Type.DURATION,
+                    100,
                     366L * 24 * 3600 * 1000,
                     List.of(),
-                    Default.computed("3 T"),
+                    ConfigKeys.Default.computed("3 T"),
                     "Time without a renewal after which a node loses its locks, singletons and schedules."),
-            new Key(
+            new ConfigKeys.Key(
                     "muster.scheduling.adopt",
-                    Type.CHOICE,
+                    ConfigKeys.Type.CHOICE,
                     0,
                     0,
                     List.of("true", "false"),
-                    Default.of("false"),
+                    ConfigKeys.Default.of("false"),
                     "Whether methods with the schedule annotations of Helidon or Jakarta run on one node only."));
 
     private ServiceKeys() {}

@@ -48,6 +48,7 @@ class MusterExceptionTest {
                 new StaleReadException("SESSION within 3 s, this node is at 5 of 9", Duration.ofSeconds(4), 9),
                 new SessionTokenException("'x' is no session"),
                 new ReentrantCallException("a write"),
+                new ServiceException("MUSTER-0801", ServiceException.Reason.MISUSE, "the service locks is not enabled"),
                 new IdempotencyConflictException("pay-9", ID),
                 new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, "9 MiB, at most 8", ID),
                 new ApplicationFailedException("shop.OutOfStock", "A1"),
@@ -111,7 +112,8 @@ class MusterExceptionTest {
     void thePageHasEachCodeOfTheSourcesAndNoOthers() throws IOException {
         Set<String> codes =
                 samples().stream().map(MusterException::code).collect(Collectors.toCollection(TreeSet::new));
-        for (Path module : List.of(Path.of("../muster-node"), Path.of("../muster-cdi"))) {
+        for (Path module :
+                List.of(Path.of("../muster-node"), Path.of("../muster-services"), Path.of("../muster-cdi"))) {
             try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
                 for (Path file :
                         files.filter(f -> f.toString().endsWith(".java")).toList()) {

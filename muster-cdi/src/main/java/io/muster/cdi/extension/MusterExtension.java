@@ -19,6 +19,7 @@ import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.routing.RequestSession;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
+import io.muster.cdi.service.ServiceDeployment;
 import io.muster.read.ClientSession;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -35,6 +36,8 @@ import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeforeShutdown;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
+import jakarta.enterprise.inject.spi.ProcessManagedBean;
 import jakarta.enterprise.inject.spi.WithAnnotations;
 import jakarta.interceptor.Interceptor;
 import java.lang.System.Logger;
@@ -67,6 +70,7 @@ public class MusterExtension implements Extension {
     private final List<AnnotatedType<?>> replicated = new ArrayList<>();
     private final List<AnnotatedType<?>> bystanders = new ArrayList<>();
     private final List<AnnotatedType<?>> interceptors = new ArrayList<>();
+    private final ServiceDiscovery services = new ServiceDiscovery();
     private volatile @Nullable MusterLifecycle lifecycle;
 
     /** Made by the container. */
@@ -74,11 +78,24 @@ public class MusterExtension implements Extension {
 
     void addInternals(@Observes BeforeBeanDiscovery event) {
         event.addInterceptorBinding(Routed.class);
+        ServiceDiscovery.addInternals(event);
         event.addAnnotatedType(CallerInterceptor.class, "muster." + CallerInterceptor.class.getSimpleName());
         event.addAnnotatedType(RouterInterceptor.class, "muster." + RouterInterceptor.class.getSimpleName());
         for (Class<?> type : OptionalBeans.present()) {
             event.addAnnotatedType(type, "muster." + type.getSimpleName());
         }
+    }
+
+    <T> void adopt(@Observes ProcessAnnotatedType<T> event) {
+        services.adopt(event);
+    }
+
+    void collectBean(@Observes ProcessManagedBean<?> event) {
+        services.bean(event.getBean().getBeanClass());
+    }
+
+    void collectInjectionTarget(@Observes ProcessInjectionTarget<?> event) {
+        services.injectionTarget(event.getAnnotatedType().getJavaClass());
     }
 
     void removeGuard(@Observes ProcessAnnotatedType<MissingExtensionInterceptor> event) {
@@ -124,10 +141,11 @@ public class MusterExtension implements Extension {
         Problems problems = new Problems();
         Optional<Deployment> deployment =
                 new DeploymentReader(container, ConfigProvider.getConfig(), problems).read(replicated, bystanders);
+        Optional<ServiceDeployment> used = deployment.map(checked -> services.inspect(checked, problems));
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDefinitionError);
         if (deployment.isPresent()) {
-            MusterLifecycle made = new MusterLifecycle(deployment.get(), container);
+            MusterLifecycle made = new MusterLifecycle(deployment.get(), used.orElseThrow(), container);
             lifecycle = made;
             Facade facade = new Facade(container);
             for (ReplicatedBean<?> bean : deployment.get().beans()) {
@@ -199,6 +217,15 @@ public class MusterExtension implements Extension {
         MusterLifecycle known = lifecycle;
         if (known != null) {
             known.start(container);
+        }
+    }
+
+    /** After the application's own observers, which may prepare what singletons and schedules need. */
+    void startServices(
+            @Observes @Priority(LATE) @Initialized(ApplicationScoped.class) Object event, BeanManager container) {
+        MusterLifecycle known = lifecycle;
+        if (known != null) {
+            known.startServices(container);
         }
     }
 

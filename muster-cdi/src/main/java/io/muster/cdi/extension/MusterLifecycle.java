@@ -11,6 +11,7 @@ import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
+import io.muster.cdi.service.ServiceDeployment;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
@@ -31,6 +32,7 @@ final class MusterLifecycle {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Deployment deployment;
+    private final ServiceDeployment services;
     private final CallerSessions sessions;
     private final PublishedEvents published = new PublishedEvents();
     private volatile @Nullable ReplicaInstances instances;
@@ -45,7 +47,8 @@ final class MusterLifecycle {
      */
     record Running(MusterNode node, CallRouter router) {}
 
-    MusterLifecycle(Deployment deployment, BeanManager container) {
+    MusterLifecycle(Deployment deployment, ServiceDeployment services, BeanManager container) {
+        this.services = services;
         this.deployment = deployment;
         this.sessions = new CallerSessions(container, () -> running().node());
     }
@@ -66,11 +69,13 @@ final class MusterLifecycle {
             machines.put(group, machine);
             handlers.put(group, machine);
         });
-        MusterNode node = MusterNode.start(deployment.config(), handlers, 0, StorageLookup.find(container));
+        MusterNode node =
+                MusterNode.start(deployment.config(), services.after(handlers), 0, StorageLookup.find(container));
         running = new Running(
                 node,
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));
         phase = ClusterStatus.Phase.RUNNING;
+        services.attach(node, container);
         published.start(node.host());
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         node.listen(event -> deliver(event, container, application));
@@ -78,6 +83,13 @@ final class MusterLifecycle {
                 Level.INFO,
                 () -> "node " + node.id() + " started with "
                         + deployment.beans().size() + " replicated beans in groups " + node.groups());
+    }
+
+    /** Starts singletons, schedules and other background work of the services. */
+    synchronized void startServices(BeanManager container) {
+        if (running != null) {
+            services.start(container);
+        }
     }
 
     /** Hands an event to the observers of the application. The node calls this on its own thread, in order. */
@@ -111,7 +123,11 @@ final class MusterLifecycle {
         phase = ClusterStatus.Phase.STOPPING;
         Running known = running;
         if (known != null) {
-            known.node().close();
+            try {
+                services.stop();
+            } finally {
+                known.node().close();
+            }
             published.stop();
             running = null;
         }

@@ -8,6 +8,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NotLeaderException;
 import io.muster.Outcome;
+import io.muster.ServiceException;
 import io.muster.read.SessionTokenException;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,7 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
+    private static final int GONE = 410;
     private static final int CONTENT_TOO_LARGE = 413;
     private static final int SERVER_ERROR = 500;
     private static final int UNAVAILABLE = 503;
@@ -64,6 +66,17 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
     private static int statusOf(MusterException failure) {
         if (failure.outcome() == Outcome.UNKNOWN) {
             return GATEWAY_TIMEOUT;
+        }
+        if (failure instanceof ServiceException service) {
+            return switch (service.reason()) {
+                case INVALID -> BAD_REQUEST;
+                case NOT_FOUND -> NOT_FOUND;
+                case CONFLICT -> CONFLICT;
+                case CLOSED -> GONE;
+                case UNAVAILABLE -> UNAVAILABLE;
+                case UNKNOWN -> GATEWAY_TIMEOUT;
+                case MISUSE -> SERVER_ERROR;
+            };
         }
         if (failure instanceof GroupException missing && missing.reason() == GroupException.Reason.GONE) {
             return NOT_FOUND;

@@ -1,0 +1,64 @@
+package io.muster.cdi.extension;
+
+import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.service.Adopted;
+import io.muster.cdi.service.AdoptionBinding;
+import io.muster.cdi.service.ServiceDeployment;
+import jakarta.enterprise.inject.spi.AnnotatedMethod;
+import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
+import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the application's classes for {@link ServiceDeployment} from the events of a portable extension. */
+final class ServiceDiscovery {
+    // Containers may fire the events of different classes on different threads.
+    private final Set<Class<?>> beans = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
+    private @Nullable Boolean adopts;
+
+    static void addInternals(BeforeBeanDiscovery event) {
+        event.addInterceptorBinding(Adopted.class);
+        ServiceDeployment.beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
+    }
+
+    <T> void adopt(ProcessAnnotatedType<T> event) {
+        Predicate<AnnotatedMethod<? super T>> adoptable = method -> AdoptionBinding.foreign(method.getJavaMember())
+                && AdoptionBinding.interceptable(method.getJavaMember());
+        if (event.getAnnotatedType().getMethods().stream().anyMatch(adoptable) && adopts()) {
+            event.configureAnnotatedType()
+                    .filterMethods(adoptable)
+                    .forEach(method -> method.add(Adopted.Literal.INSTANCE));
+        }
+    }
+
+    private synchronized boolean adopts() {
+        if (adopts == null) {
+            adopts = AdoptionBinding.enabled(ServiceDiscovery::property);
+        }
+        return adopts;
+    }
+
+    private static Optional<String> property(String key) {
+        return ConfigProvider.getConfig().getOptionalValue(key, String.class);
+    }
+
+    void bean(Class<?> type) {
+        beans.add(type);
+        injected.add(type);
+    }
+
+    void injectionTarget(Class<?> type) {
+        injected.add(type);
+    }
+
+    ServiceDeployment inspect(Deployment deployment, Problems problems) {
+        deployment.beans().forEach(bean -> bean(bean.javaClass()));
+        return ServiceDeployment.inspect(beans, injected, deployment.config(), ServiceDiscovery::property, problems);
+    }
+}

@@ -1,0 +1,39 @@
+package io.muster.cdi.service;
+
+import io.muster.Host;
+import io.muster.service.Services;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/** The locks that this node holds for adopted methods. */
+@ApplicationScoped
+public class AdoptedLocks {
+    /** Another node may have fired the same occurrence just before the lock moved. */
+    private static final Duration SETTLE = Duration.ofSeconds(1);
+
+    private static final int NAME_MAX = 200;
+
+    private final Map<Method, BooleanSupplier> permitted = new ConcurrentHashMap<>();
+
+    /** Called by the container. */
+    public AdoptedLocks() {}
+
+    void campaign(Services services, Method method) {
+        String name = method.getDeclaringClass().getName() + "." + method.getName();
+        String bounded = name.length() <= NAME_MAX ? name : name.substring(name.length() - NAME_MAX);
+        Host host = services.node().host();
+        String overload = method.getParameterCount() == 0 ? "" : "/" + method.getParameterCount();
+        services.locks().campaign("adopted:" + bounded + overload, held -> {
+            long from = host.nanoTime() + SETTLE.toNanos();
+            permitted.put(method, () -> held.valid() && host.nanoTime() - from >= 0);
+        });
+    }
+
+    boolean mayRun(Method method) {
+        return permitted.getOrDefault(method, () -> false).getAsBoolean();
+    }
+}

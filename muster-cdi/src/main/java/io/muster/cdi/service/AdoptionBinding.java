@@ -1,0 +1,95 @@
+package io.muster.cdi.service;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the methods with Helidon's or Jakarta's schedule annotations, and campaigns for each of them. */
+public final class AdoptionBinding implements ServiceBinding {
+    private static final String KEY = "muster.scheduling.adopt";
+    private static final String ASYNCHRONOUS = "jakarta.enterprise.concurrent.Asynchronous";
+    private static final Set<String> ANNOTATIONS = Set.of(
+            "io.helidon.scheduling.Scheduling$Cron",
+            "io.helidon.scheduling.Scheduling$FixedRate",
+            "io.helidon.microprofile.scheduling.Scheduled",
+            "io.helidon.microprofile.scheduling.FixedRate",
+            "jakarta.ejb.Schedule",
+            "jakarta.ejb.Schedules");
+
+    private final Set<Method> methods = new LinkedHashSet<>();
+
+    AdoptionBinding() {}
+
+    /** Returns whether adoption is on. The extension must know before the whole configuration has been checked. */
+    public static boolean enabled(Function<String, Optional<String>> properties) {
+        return MusterConfig.read(key -> key.equals(KEY) ? properties.apply(KEY).orElse(null) : null, List.of())
+                .config()
+                .filter(AdoptionBinding::enabled)
+                .isPresent();
+    }
+
+    private static boolean enabled(MusterConfig config) {
+        return config.text(ConfigKeys.named(KEY)).equals(Optional.of("true"));
+    }
+
+    /** Returns whether another scheduler runs a method. */
+    public static boolean foreign(Method method) {
+        return Stream.of(method.getAnnotations()).anyMatch(AdoptionBinding::foreign);
+    }
+
+    private static boolean foreign(Annotation annotation) {
+        Class<?> type = annotation.annotationType();
+        try {
+            return type.getName().equals(ASYNCHRONOUS)
+                    ? ((Object[]) type.getMethod("runAt").invoke(annotation)).length > 0
+                    : ANNOTATIONS.contains(type.getName());
+        } catch (ReflectiveOperationException olderThanRunAt) {
+            return false;
+        }
+    }
+
+    /** Returns whether an interceptor can skip a method. */
+    public static boolean interceptable(Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0
+                && !Modifier.isFinal(method.getDeclaringClass().getModifiers())
+                && (method.getReturnType() == void.class
+                        || !method.getReturnType().isPrimitive());
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        for (Method method : enabled(inspection.config()) ? Inspection.methods(bean) : List.<Method>of()) {
+            if (!foreign(method)) {
+                continue;
+            }
+            inspection.enable(Service.LOCKS);
+            methods.add(method);
+            if (!interceptable(method)) {
+                inspection
+                        .problems()
+                        .error(
+                                1614,
+                                bean.getSimpleName() + "." + method.getName(),
+                                "would run on every node, because it cannot be intercepted. Make it a void method"
+                                        + " that is not private, static or final, in a class that is not final");
+            }
+        }
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess beans) {
+        for (Method method : methods) {
+            beans.container().createInstance().select(AdoptedLocks.class).get().campaign(services, method);
+        }
+    }
+}

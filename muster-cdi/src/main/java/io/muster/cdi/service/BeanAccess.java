@@ -1,0 +1,98 @@
+package io.muster.cdi.service;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.context.spi.CreationalContext;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the application's beans from the threads of a service. */
+public final class BeanAccess {
+    private final BeanContainer container;
+    private final Bean<?> requestControl;
+
+    /**
+     * Code that uses a bean.
+     *
+     * @param <B> the bean class
+     * @param <R> the result type
+     */
+    public interface Use<B, R extends @Nullable Object> {
+        /** Runs the code. */
+        R with(B bean) throws Exception;
+    }
+
+    BeanAccess(BeanContainer container) {
+        this.container = container;
+        this.requestControl = container.resolve(container.getBeans(RequestContextController.class));
+    }
+
+    /** Returns the container. */
+    public BeanContainer container() {
+        return container;
+    }
+
+    /** Returns the bean that a class declares, whatever its qualifiers. */
+    @SuppressWarnings("unchecked") // the bean's class is the requested one
+    public <B> Bean<B> find(Class<B> type) {
+        return (Bean<B>) Stream.of(type, Object.class)
+                .flatMap(wanted -> container.getBeans(wanted, Any.Literal.INSTANCE).stream())
+                .filter(bean -> bean.getBeanClass() == type)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        type.getName() + " is not a bean: give it a scope, such as @ApplicationScoped"));
+    }
+
+    /**
+     * Runs code in a request context, on the bean's instance with its interceptors. A dependent one ends afterwards.
+     */
+    public <B, R extends @Nullable Object> R use(Bean<B> bean, Use<B, R> code) throws Exception {
+        return inRequest(() -> {
+            CreationalContext<B> creation = container.createCreationalContext(bean);
+            // Not the client proxy, which does not forward private methods.
+            B instance = container.getContext(bean.getScope()).get(bean, creation);
+            try {
+                return code.with(instance);
+            } finally {
+                if (bean.getScope() == Dependent.class) {
+                    bean.destroy(instance, creation);
+                }
+            }
+        });
+    }
+
+    /** Runs code in a request context. */
+    public <R extends @Nullable Object> R inRequest(Callable<R> code) throws Exception {
+        CreationalContext<?> creation = container.createCreationalContext(requestControl);
+        RequestContextController request = (RequestContextController)
+                container.getReference(requestControl, RequestContextController.class, creation);
+        boolean activated = request.activate();
+        try {
+            return code.call();
+        } finally {
+            if (activated) {
+                request.deactivate();
+            }
+            creation.release();
+        }
+    }
+
+    /** Calls an accessible method, and throws what it throws. */
+    public static @Nullable Object invoke(Method method, Object target, @Nullable Object... arguments)
+            throws Exception {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof Exception failure ? failure : e;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.muster.cdi.service;
+
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Provider;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A field or parameter that the container injects.
+ *
+ * @param type its type; for {@code Instance<T>} and {@code Provider<T>} this is {@code T}
+ * @param element the field or parameter, for its qualifiers
+ * @param where its place, for messages
+ */
+public record InjectionSite(Type type, AnnotatedElement element, String where) {
+    private static final List<Class<? extends Annotation>> CALLED_BY_CONTAINER =
+            List.of(Inject.class, Produces.class, Observes.class, ObservesAsync.class, Disposes.class);
+
+    /** Returns the class of the type, or {@code Object} for a variable or an array of one. */
+    public Class<?> rawType() {
+        return raw(type);
+    }
+
+    private static Class<?> raw(Type type) {
+        return (type instanceof ParameterizedType generic ? generic.getRawType() : type) instanceof Class<?> plain
+                ? plain
+                : Object.class;
+    }
+
+    static List<InjectionSite> of(Class<?> type) {
+        List<InjectionSite> sites = new ArrayList<>();
+        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+            for (Field field : Inspection.declared(owner::getDeclaredFields)) {
+                if (field.isAnnotationPresent(Inject.class)) {
+                    sites.add(site(field.getGenericType(), field, owner.getSimpleName() + "." + field.getName()));
+                }
+            }
+            List<Executable> callables = new ArrayList<>(Inspection.declared(owner::getDeclaredMethods));
+            callables.addAll(Inspection.declared(owner::getDeclaredConstructors));
+            for (Executable callable : callables) {
+                String place = owner.getSimpleName() + (callable instanceof Method ? "." + callable.getName() : "");
+                for (Parameter parameter : injected(callable)) {
+                    sites.add(
+                            site(parameter.getParameterizedType(), parameter, place + "(" + parameter.getName() + ")"));
+                }
+            }
+        }
+        return sites;
+    }
+
+    /** Some containers inject the only constructor of a class without {@code @Inject}. */
+    private static List<Parameter> injected(Executable callable) {
+        List<Parameter> parameters = List.of(callable.getParameters());
+        boolean only = callable instanceof Constructor<?>
+                && callable.getDeclaringClass().getDeclaredConstructors().length == 1;
+        return only || marked(callable) || parameters.stream().anyMatch(InjectionSite::marked) ? parameters : List.of();
+    }
+
+    private static boolean marked(AnnotatedElement element) {
+        return CALLED_BY_CONTAINER.stream().anyMatch(element::isAnnotationPresent);
+    }
+
+    private static InjectionSite site(Type declared, AnnotatedElement element, String where) {
+        Type type = declared instanceof ParameterizedType generic && Provider.class.isAssignableFrom(raw(generic))
+                ? generic.getActualTypeArguments()[0]
+                : declared;
+        return new InjectionSite(type, element, where);
+    }
+}

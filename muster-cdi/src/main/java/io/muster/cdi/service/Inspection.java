@@ -1,0 +1,90 @@
+package io.muster.cdi.service;
+
+import io.muster.MusterConfig;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.service.Service;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a {@link ServiceBinding} can use and report at deployment. */
+public final class Inspection {
+    private static final Pattern EXPRESSION = Pattern.compile("\\$\\{([^:}]+)(?::([^}]*))?}");
+
+    private final MusterConfig config;
+    private final Function<String, Optional<String>> properties;
+    private final Problems problems;
+    private final Set<Service> enabled = EnumSet.noneOf(Service.class);
+
+    Inspection(MusterConfig config, Function<String, Optional<String>> properties, Problems problems) {
+        this.config = config;
+        this.properties = properties;
+        this.problems = problems;
+    }
+
+    /** Returns the node's configuration. */
+    public MusterConfig config() {
+        return config;
+    }
+
+    /** Returns where to report errors and warnings. */
+    public Problems problems() {
+        return problems;
+    }
+
+    /** Records that the application uses a service. */
+    public void enable(Service service) {
+        enabled.add(service);
+    }
+
+    Set<Service> enabled() {
+        return enabled;
+    }
+
+    /**
+     * Replaces {@code ${key}} and {@code ${key:default}} in an annotation's value.
+     *
+     * @throws IllegalArgumentException if a key has neither a value nor a default
+     */
+    public String expand(String text) {
+        return EXPRESSION
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(properties
+                        .apply(found.group(1).strip())
+                        .or(() -> Optional.ofNullable(found.group(2)))
+                        .orElseThrow(() -> new IllegalArgumentException("the property " + found.group(1)
+                                + " is not set: set it, or write ${" + found.group(1) + ":default}"))))
+                .strip();
+    }
+
+    /** Returns the methods of a class and its superclasses, without those that are overridden, in a stable order. */
+    public static List<Method> methods(Class<?> type) {
+        Map<String, Method> methods = new TreeMap<>();
+        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+            for (Method method : declared(owner::getDeclaredMethods)) {
+                if (!method.isSynthetic()) {
+                    methods.putIfAbsent(method.getName() + Arrays.toString(method.getParameterTypes()), method);
+                }
+            }
+        }
+        return List.copyOf(methods.values());
+    }
+
+    /** A library's bean may name classes that are absent; it then uses no service. */
+    static <T> List<T> declared(Supplier<T[]> members) {
+        try {
+            return List.of(members.get());
+        } catch (LinkageError e) {
+            return List.of();
+        }
+    }
+}

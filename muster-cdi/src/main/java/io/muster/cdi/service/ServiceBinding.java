@@ -1,0 +1,21 @@
+package io.muster.cdi.service;
+
+import io.muster.service.Services;
+
+/** The CDI side of one service: it finds the service's annotations and injection points, checks them, and runs them. */
+public interface ServiceBinding {
+    /** Inspects an enabled bean class at deployment. */
+    default void inspect(Class<?> bean, Inspection inspection) {}
+
+    /** Inspects an injection point at deployment. */
+    default void inspect(InjectionSite site, Inspection inspection) {}
+
+    /** Checks what concerns several classes, after all were inspected. */
+    default void finish(Inspection inspection) {}
+
+    /** Registers what callers need. It runs right after the node has started, before the application's observers. */
+    default void prepare(Services services, BeanAccess beans) {}
+
+    /** Starts background work. It runs after the application's observers of the start. */
+    default void start(Services services, BeanAccess beans) {}
+}

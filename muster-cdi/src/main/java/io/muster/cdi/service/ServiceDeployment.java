@@ -1,0 +1,150 @@
+package io.muster.cdi.service;
+
+import io.muster.ConfigKeys;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.spi.CommandHandler;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The services that one application uses, found by reflection on its classes, and their life cycle. */
+public final class ServiceDeployment {
+    private final List<ServiceBinding> bindings;
+    private final Services services;
+    private final AtomicBoolean started = new AtomicBoolean();
+
+    private ServiceDeployment(List<ServiceBinding> bindings, Services services) {
+        this.bindings = bindings;
+        this.services = services;
+    }
+
+    private static List<ServiceBinding> newBindings() {
+        List<ServiceBinding> bindings = new ArrayList<>();
+        bindings.add(new TaskBinding());
+        bindings.add(new AdoptionBinding());
+        return bindings;
+    }
+
+    /** Returns the classes that the container's extension must add as beans or interceptors. */
+    public static List<Class<?>> beans() {
+        List<Class<?>> beans = new ArrayList<>();
+        beans.add(ServiceRuntime.class);
+        beans.add(TaskProducers.class);
+        beans.add(AdoptionInterceptor.class);
+        beans.add(AdoptedLocks.class);
+        return beans;
+    }
+
+    /**
+     * Inspects an application.
+     *
+     * @param beans its enabled bean classes
+     * @param injected all classes into which the container injects
+     * @param config the node's configuration
+     * @param properties the application's configuration
+     * @param problems receives all errors and warnings
+     */
+    public static ServiceDeployment inspect(
+            Collection<Class<?>> beans,
+            Collection<Class<?>> injected,
+            MusterConfig config,
+            Function<String, Optional<String>> properties,
+            Problems problems) {
+        Inspection inspection = new Inspection(config, properties, problems);
+        enableConfigured(inspection);
+        List<ServiceBinding> bindings = newBindings();
+        for (Class<?> bean : sorted(beans)) {
+            bindings.forEach(binding -> binding.inspect(bean, inspection));
+        }
+        for (Class<?> type : sorted(injected)) {
+            for (InjectionSite site : InjectionSite.of(type)) {
+                bindings.forEach(binding -> binding.inspect(site, inspection));
+            }
+        }
+        bindings.forEach(binding -> binding.finish(inspection));
+        return new ServiceDeployment(bindings, Services.prepare(config, inspection.enabled()));
+    }
+
+    private static List<Class<?>> sorted(Collection<Class<?>> classes) {
+        List<Class<?>> own = beans();
+        return classes.stream()
+                .filter(type -> !own.contains(type))
+                .distinct()
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
+    }
+
+    private static void enableConfigured(Inspection inspection) {
+        String text =
+                inspection.config().text(ConfigKeys.named("muster.services")).orElse("");
+        for (String name : text.toUpperCase(Locale.ROOT).split("[\\s,;\\[\\]\"']+", -1)) {
+            Optional<Service> service = Stream.of(Service.values())
+                    .filter(each -> each.name().equals(name.replaceAll("^(SINGLETONS|SCHEDULES)$", "LOCKS")))
+                    .findFirst();
+            service.ifPresent(inspection::enable);
+            if (service.isEmpty() && !name.isEmpty()) {
+                String known = Arrays.toString(Service.values()).toLowerCase(Locale.ROOT);
+                inspection
+                        .problems()
+                        .error(
+                                1502,
+                                "muster.services",
+                                "'" + name.toLowerCase(Locale.ROOT) + "' is not one of " + known);
+            }
+        }
+    }
+
+    /** Returns the application's groups followed by those of the services, so the first is always the application's. */
+    public Map<String, CommandHandler> after(Map<String, CommandHandler> groups) {
+        Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
+        if (all.isEmpty()) {
+            all.put(MusterNode.DEFAULT_GROUP, CommandHandler.NONE);
+        }
+        services.handlers().forEach((name, handler) -> {
+            if (all.putIfAbsent(name, handler) != null) {
+                throw new DeploymentRejectedException(
+                        List.of("MUSTER-1015 group '" + name + "': a service needs this name; rename the group"));
+            }
+        });
+        return all;
+    }
+
+    /** Makes the services available to the application, once the node runs. */
+    public void attach(MusterNode node, BeanContainer container) {
+        services.attach(node);
+        container.createInstance().select(ServiceRuntime.class).get().set(services);
+        if (!node.config().membership().witness()) {
+            BeanAccess access = new BeanAccess(container);
+            bindings.forEach(binding -> binding.prepare(services, access));
+        }
+    }
+
+    /** Starts the annotated background work. Further calls have no effect. */
+    public void start(BeanContainer container) {
+        if (started.compareAndSet(false, true)
+                && !services.node().config().membership().witness()) {
+            BeanAccess access = new BeanAccess(container);
+            bindings.forEach(binding -> binding.start(services, access));
+        }
+    }
+
+    /** Stops the services; call it before the node is closed. */
+    public void stop() {
+        services.close();
+    }
+}

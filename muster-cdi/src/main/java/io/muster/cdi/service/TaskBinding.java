@@ -1,0 +1,196 @@
+package io.muster.cdi.service;
+
+import io.muster.MusterConfig;
+import io.muster.cdi.ClusterScheduled;
+import io.muster.cdi.ClusterSingleton;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.base.Names;
+import io.muster.service.lock.Locks;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.ClusterSingletons;
+import io.muster.service.schedule.Schedule;
+import io.muster.service.schedule.ScheduledRun;
+import io.muster.service.schedule.SingletonTask;
+import jakarta.enterprise.inject.spi.Bean;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, checks and registers {@link ClusterSingleton} beans and {@link ClusterScheduled} methods. */
+final class TaskBinding implements ServiceBinding {
+    private static final Set<Class<?>> INJECTABLE =
+            Set.of(Locks.class, ClusterSingletons.class, ClusterSchedules.class);
+
+    private final Map<String, Class<? extends SingletonTask>> singletons = new TreeMap<>();
+    private final Map<String, Scheduled> schedules = new TreeMap<>();
+
+    private record Scheduled(Class<?> bean, Method method, Schedule schedule) {
+        String where() {
+            return bean.getName() + "." + method.getName();
+        }
+    }
+
+    @Override
+    public void inspect(InjectionSite site, Inspection inspection) {
+        if (INJECTABLE.contains(site.rawType())) {
+            inspection.enable(Service.LOCKS);
+        }
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        ClusterSingleton singleton = bean.getAnnotation(ClusterSingleton.class);
+        if (singleton != null) {
+            inspection.enable(Service.LOCKS);
+            singleton(
+                    bean, singleton.name().isEmpty() ? bean.getSimpleName() : singleton.name(), inspection.problems());
+        }
+        for (Method method : Inspection.methods(bean)) {
+            ClusterScheduled scheduled = method.getAnnotation(ClusterScheduled.class);
+            if (scheduled != null) {
+                inspection.enable(Service.LOCKS);
+                scheduled(bean, method, scheduled, inspection);
+            }
+        }
+    }
+
+    private void singleton(Class<?> bean, String name, Problems problems) {
+        if (!SingletonTask.class.isAssignableFrom(bean)) {
+            problems.error(
+                    1610,
+                    bean.getSimpleName(),
+                    "has @ClusterSingleton but nothing to run. Implement " + SingletonTask.class.getName());
+        } else if (validName("singleton", name, bean.getSimpleName(), problems)) {
+            Class<?> other = singletons.putIfAbsent(name, bean.asSubclass(SingletonTask.class));
+            if (other != null) {
+                duplicate(bean.getName(), name, other.getName(), problems);
+            }
+        }
+    }
+
+    private void scheduled(Class<?> bean, Method method, ClusterScheduled annotation, Inspection inspection) {
+        String where = bean.getSimpleName() + "." + method.getName();
+        String name = annotation.name().isEmpty() ? where : annotation.name();
+        Problems problems = inspection.problems();
+        Class<?>[] parameters = method.getParameterTypes();
+        if (Modifier.isStatic(method.getModifiers())
+                || parameters.length > 1
+                || (parameters.length == 1 && parameters[0] != ScheduledRun.class)
+                || CompletionStage.class.isAssignableFrom(method.getReturnType())
+                || Future.class.isAssignableFrom(method.getReturnType())) {
+            problems.error(
+                    1612,
+                    where,
+                    "cannot be scheduled. Make it an instance method that returns when its work is done, with no"
+                            + " parameter or one ScheduledRun");
+        }
+        try {
+            Schedule schedule = schedule(annotation, inspection);
+            if (validName("schedule", name, where, problems) && schedule != null) {
+                Scheduled found = new Scheduled(bean, method, schedule);
+                Scheduled other = schedules.putIfAbsent(name, found);
+                if (other != null) {
+                    duplicate(found.where(), name, other.where(), problems);
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            problems.error(1613, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns null for a schedule that is switched off. */
+    private static @Nullable Schedule schedule(ClusterScheduled annotation, Inspection inspection) {
+        String cron = inspection.expand(annotation.cron());
+        String every = inspection.expand(annotation.every());
+        if (cron.isEmpty() == every.isEmpty()) {
+            throw new IllegalArgumentException("has " + (cron.isEmpty() ? "no times" : "two kinds of times")
+                    + ". Set exactly one of cron and every, such as every = \"5m\"");
+        }
+        // YAML turns off into false.
+        if (Set.of("off", "false", "disabled", "-").contains((cron + every).toLowerCase(Locale.ROOT))) {
+            return null;
+        }
+        ZoneId zone = zone(inspection.expand(annotation.zone()));
+        Schedule times = cron.isEmpty() ? Schedule.every(duration("every", every)) : Schedule.cron(cron, zone);
+        return times.withMisfire(annotation.misfire())
+                .withSkipIfOlderThan(duration("skipIfOlderThan", inspection.expand(annotation.skipIfOlderThan())))
+                .withNextRun(annotation.nextRun())
+                .withRerun(annotation.rerun());
+    }
+
+    private static Duration duration(String attribute, String text) {
+        try {
+            return MusterConfig.duration(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(attribute + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static ZoneId zone(String text) {
+        try {
+            return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
+                    .filter(text::equalsIgnoreCase)
+                    .findFirst()
+                    .orElse(text));
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "'" + Names.shown(text, 60) + "' is not a time zone. Use an id such as Europe/Oslo, UTC or +02:00",
+                    e);
+        }
+    }
+
+    private static boolean validName(String what, String name, String where, Problems problems) {
+        try {
+            Names.check(what, name);
+            return true;
+        } catch (IllegalArgumentException e) {
+            problems.error(1611, where, String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private static void duplicate(String where, String name, String other, Problems problems) {
+        problems.error(1611, where, "has the name '" + name + "' of " + other + ". Set another name in the annotation");
+    }
+
+    @Override
+    public void start(Services services, BeanAccess beans) {
+        singletons.forEach((name, type) -> {
+            Bean<? extends SingletonTask> bean = beans.find(type);
+            services.singletons()
+                    .register(
+                            name,
+                            context -> beans.use(bean, task -> {
+                                task.run(context);
+                                return true;
+                            }));
+        });
+        schedules.forEach((name, scheduled) -> {
+            Bean<?> bean = beans.find(scheduled.bean());
+            Method method = scheduled.method();
+            method.setAccessible(true);
+            services.schedules()
+                    .register(
+                            name,
+                            scheduled.schedule(),
+                            run -> beans.use(bean, target -> {
+                                BeanAccess.invoke(
+                                        method,
+                                        target,
+                                        method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+                                return true;
+                            }));
+        });
+    }
+}

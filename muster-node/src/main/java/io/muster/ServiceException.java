@@ -1,0 +1,50 @@
+package io.muster;
+
+/**
+ * Thrown when a service, such as locks or schedules, refuses a call. The code names the case and the reason its kind.
+ */
+public class ServiceException extends MusterException {
+    private static final long serialVersionUID = 1L;
+
+    private final Reason reason;
+
+    /** The kind of a refusal. The outcome is definite for all but {@link #UNKNOWN}. */
+    public enum Reason {
+        /** An argument is not valid. */
+        INVALID,
+        /** The named object does not exist. */
+        NOT_FOUND,
+        /** The call contradicts what is stored under the same name. */
+        CONFLICT,
+        /** The named object has ended. */
+        CLOSED,
+        /** The service cannot take the call now; a retry can succeed. */
+        UNAVAILABLE,
+        /** The call may have taken effect; a retry can succeed. */
+        UNKNOWN,
+        /** The application or its configuration must change. */
+        MISUSE
+    }
+
+    /**
+     * Creates an exception.
+     *
+     * @param code the error code, such as {@code MUSTER-0801}
+     * @param reason the kind of the refusal
+     * @param text what happened, where, and what to do
+     */
+    public ServiceException(String code, Reason reason, String text) {
+        super(
+                code,
+                reason == Reason.UNKNOWN ? Outcome.UNKNOWN : Outcome.DEFINITE,
+                reason == Reason.UNKNOWN || reason == Reason.UNAVAILABLE,
+                text,
+                null);
+        this.reason = reason;
+    }
+
+    /** {@return the kind of the refusal} */
+    public Reason reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,7 @@
+package io.muster.service;
+
+/** A service that a node can run. A node has groups and threads only for the services that it is started with. */
+public enum Service {
+    /** Locks, semaphores, leader election, singletons and schedules. */
+    LOCKS
+}

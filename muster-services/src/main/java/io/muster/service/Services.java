@@ -1,0 +1,186 @@
+package io.muster.service;
+
+import io.muster.ClusterStatus;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.NotReadyException;
+import io.muster.ServiceException;
+import io.muster.service.base.ServiceModule;
+import io.muster.service.lock.Locks;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.ClusterSingletons;
+import io.muster.service.task.TaskModule;
+import io.muster.spi.CommandHandler;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services of one node. With CDI, inject the services instead.
+ *
+ * <pre>{@code
+ * try (Services services = Services.start(MusterNode.builder().nodeId("n1"), Service.LOCKS);
+ *         Held held = services.locks().lock("export").acquire(Duration.ofSeconds(5))) {
+ *     export(held.token());
+ * }
+ * }</pre>
+ *
+ * <p>This class is thread-safe.
+ */
+public final class Services implements AutoCloseable {
+    private final MusterConfig config;
+    private final Map<Service, ServiceModule> modules = new EnumMap<>(Service.class);
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile @Nullable MusterNode node;
+    private volatile boolean ownsNode;
+
+    private Services(MusterConfig config, Collection<Service> services) {
+        this.config = config;
+        for (Service service : services) {
+            modules.computeIfAbsent(service, this::create);
+        }
+    }
+
+    private ServiceModule create(Service service) {
+        return switch (service) {
+            case LOCKS -> new TaskModule();
+        };
+    }
+
+    /**
+     * Starts a node with services. Closing the result also closes the node.
+     *
+     * @param builder the node's settings and the application's groups
+     * @param services the services to run, the same on all nodes
+     * @return the running services
+     * @throws io.muster.MusterException if the node cannot start
+     */
+    public static Services start(MusterNode.Builder builder, Service... services) {
+        AtomicReference<Services> prepared = new AtomicReference<>();
+        MusterNode node = builder.serviceGroups(config -> {
+                    Services made = prepare(config, List.of(services));
+                    prepared.set(made);
+                    return made.handlers();
+                })
+                .start();
+        Services started = Objects.requireNonNull(prepared.get());
+        started.ownsNode = true;
+        started.attach(node);
+        return started;
+    }
+
+    /**
+     * Creates services for a node that the caller starts. Give {@link #handlers} to the node, then call {@link
+     * #attach}.
+     *
+     * @param config the node's configuration
+     * @param services the services to run, the same on all nodes
+     * @return services that do not run yet
+     */
+    public static Services prepare(MusterConfig config, Collection<Service> services) {
+        return new Services(config, services);
+    }
+
+    /** {@return the handler of each group of these services, by group name} */
+    public Map<String, CommandHandler> handlers() {
+        Map<String, CommandHandler> handlers = new LinkedHashMap<>();
+        modules.values().forEach(module -> handlers.putAll(module.handlers()));
+        return handlers;
+    }
+
+    /**
+     * Starts the services' threads, without waiting for a leader. A witness runs no service.
+     *
+     * @param running the node that was started with {@link #handlers}
+     * @throws IllegalStateException if a node is already attached
+     */
+    public synchronized void attach(MusterNode running) {
+        if (node != null) {
+            throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
+        }
+        if (!config.membership().witness()) {
+            modules.values().forEach(module -> module.start(running));
+        }
+        node = running;
+    }
+
+    /**
+     * {@return the node that runs these services}
+     *
+     * @throws NotReadyException if no node is attached yet
+     */
+    public MusterNode node() {
+        MusterNode known = node;
+        if (known == null) {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "the services have not started yet", null);
+        }
+        return known;
+    }
+
+    /**
+     * {@return whether this node runs a service}
+     *
+     * @param service the service
+     */
+    public boolean runs(Service service) {
+        return modules.containsKey(service) && !config.membership().witness();
+    }
+
+    /** {@return the locks, semaphores and elections; needs {@link Service#LOCKS}} */
+    public Locks locks() {
+        return module(Service.LOCKS, TaskModule.class).locks();
+    }
+
+    /** {@return the singletons; needs {@link Service#LOCKS}} */
+    public ClusterSingletons singletons() {
+        return module(Service.LOCKS, TaskModule.class).singletons();
+    }
+
+    /** {@return the schedules; needs {@link Service#LOCKS}} */
+    public ClusterSchedules schedules() {
+        return module(Service.LOCKS, TaskModule.class).schedules();
+    }
+
+    private <M extends ServiceModule> M module(Service service, Class<M> type) {
+        String name = service.name().toLowerCase(Locale.ROOT);
+        if (!runs(service)) {
+            throw new ServiceException(
+                    "MUSTER-0801",
+                    ServiceException.Reason.MISUSE,
+                    modules.containsKey(service)
+                            ? "node '" + node().id() + "' is a witness and runs no service: call another node"
+                            : "the service '" + name + "' is not enabled: inject it into a bean, set muster.services="
+                                    + name + ", or pass it to Services.start");
+        }
+        node();
+        return type.cast(modules.get(service));
+    }
+
+    /**
+     * Stops the services. Singletons, scheduled runs and holders of locks get 15 seconds to finish. Further calls have
+     * no effect.
+     */
+    @Override
+    public void close() {
+        MusterNode known = node;
+        if (known == null || !closed.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            if (!config.membership().witness()) {
+                List.copyOf(modules.values()).reversed().forEach(ServiceModule::stop);
+            }
+        } finally {
+            if (ownsNode) {
+                known.close();
+            }
+        }
+    }
+}
