@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
+import io.muster.cdi.Cluster;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.Container;
-import io.muster.cdi.Cluster;
 import io.muster.service.lock.Locks;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Instance;

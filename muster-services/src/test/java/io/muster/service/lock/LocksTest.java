@@ -249,7 +249,12 @@ class LocksTest {
         try (ServiceCluster cluster = cluster(9)) {
             take(cluster, "n1", "a").close();
             cluster.sim().runFor(ServiceCluster.T);
-long released = cluster.sim().node("n1").glance(GROUP).lastIndex(); cluster.sim().runFor(Duration.ofSeconds(30)); assertEquals(released + 1, cluster.sim().node("n1").glance(GROUP).lastIndex());
+            long released = cluster.sim().node("n1").glance(GROUP).lastIndex();
+            cluster.sim().runFor(Duration.ofSeconds(30));
+            long expired = cluster.sim().node("n1").glance(GROUP).lastIndex();
+            cluster.sim().runFor(Duration.ofSeconds(60));
+            assertTrue(expired > released);
+            assertEquals(expired, cluster.sim().node("n1").glance(GROUP).lastIndex());
             assertTrue(take(cluster, "n1", "a").valid());
         }
     }
