@@ -6,6 +6,7 @@
 #   bench.sh simulator [seconds] simulated seconds per second on one core
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 #   bench.sh divergence          write throughput with and without the comparison of replicas
+#   bench.sh tls [rounds [secs]] write throughput with and without TLS
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -25,6 +26,7 @@ program=WriteBenchmark
 if [ "${1:-}" = recovery ]; then program=RecoveryBenchmark; shift; fi
 if [ "${1:-}" = groups ]; then program=GroupsBenchmark; shift; fi
 if [ "${1:-}" = divergence ]; then program=DivergenceBenchmark; shift; fi
+if [ "${1:-}" = tls ]; then program=TlsBenchmark; shift; fi
 heap=()
 if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
 exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"
