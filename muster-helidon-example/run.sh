@@ -132,6 +132,9 @@ Try:
   curl -X PUT -H 'Content-Type: text/plain' -d hello http://127.0.0.1:8081/kv/greeting
   curl http://127.0.0.1:$last/kv/greeting
   curl -X POST 'http://127.0.0.1:8081/counters/visits/add?delta=1'
+  curl -X POST 'http://127.0.0.1:8081/locks/export/acquire?waitMs=1000&holdMs=10000'
+  curl http://127.0.0.1:$last/singletons/pulse
+  curl http://127.0.0.1:$last/schedules/latest/records
 
 Press Ctrl-C to stop.
 TXT

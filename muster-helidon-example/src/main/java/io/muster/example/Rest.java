@@ -2,6 +2,7 @@ package io.muster.example;
 
 import io.muster.Consistency;
 import io.muster.cdi.CallOptions;
+import io.muster.service.lock.Holder;
 import jakarta.json.Json;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.core.Response;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,42 @@ final class Rest {
                                 + " is not a consistency level: use linearizable, lease, session, bounded or local");
                 };
         return options.call(read::get);
+    }
+
+    /** Runs a call of a service, and answers 400 if it refuses a name. */
+    static <T> T checked(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (IllegalArgumentException wrong) {
+            throw bad(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    static Response holder(Optional<Holder> holder) {
+        return holder.map(known -> json(200, "node", known.node(), "token", known.token()))
+                .orElseGet(() -> json(404, "message", "no node holds it"));
+    }
+
+    /** Parses a query parameter from 0 to {@code most}; an absent or empty one has the value {@code unset}. */
+    static long parameter(String name, @Nullable String text, long unset, long most) {
+        try {
+            long number = text == null || text.isEmpty() ? unset : Long.parseLong(text);
+            if (number >= 0 && number <= most) {
+                return number;
+            }
+        } catch (NumberFormatException wrong) {
+            // Reported below like a number out of range.
+        }
+        throw bad(name + " must be a whole number from 0 to " + most + ", not " + text);
+    }
+
+    static boolean flag(String name, @Nullable String text, boolean unset) {
+        return switch (text == null ? "" : text.toLowerCase(Locale.ROOT)) {
+            case "" -> unset;
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw bad(name + " must be true or false, not " + text);
+        };
     }
 
     static JsonObject body(@Nullable String text) {

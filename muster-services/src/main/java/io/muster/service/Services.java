@@ -160,7 +160,7 @@ public final class Services implements AutoCloseable {
                                     + name + ", or pass it to Services.start");
         }
         node();
-        return type.cast(modules.get(service));
+        return type.cast(Objects.requireNonNull(modules.get(service)));
     }
 
     /**

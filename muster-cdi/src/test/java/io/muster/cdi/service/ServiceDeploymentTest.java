@@ -48,8 +48,12 @@ class ServiceDeploymentTest {
 
     @Dependent
     static class Lazy {
+        final Instance<Locks> locks;
+
         @Inject
-        Lazy(Instance<Locks> locks) {}
+        Lazy(Instance<Locks> locks) {
+            this.locks = locks;
+        }
     }
 
     @Dependent

@@ -51,7 +51,7 @@ public final class LockTable {
             this.permits = permits;
         }
 
-        TreeMap<Long, ClaimId> sideOf(Claim claim) {
+        Map<Long, ClaimId> sideOf(Claim claim) {
             return claim.token() == 0 ? waiting : holding;
         }
     }
