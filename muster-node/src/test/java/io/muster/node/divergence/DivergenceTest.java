@@ -79,6 +79,8 @@ class DivergenceTest {
                 .heartbeatInterval(Duration.ofMillis(100))
                 .property("muster.log.segment-size", "8MiB")
                 .property("muster.limits.command-size", "1MiB")
+                // Without a secret, the production preset always has a warning.
+                .property("muster.auth.secret", "0123456789abcdef".repeat(2))
                 .group(Cluster.GROUP, machine);
         for (int p = 0; p < properties.length; p += 2) {
             builder.property(properties[p], properties[p + 1]);
