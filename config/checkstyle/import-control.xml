@@ -12,6 +12,7 @@
   <allow pkg="javax.net"/>
   <allow pkg="javax.crypto"/>
   <allow pkg="javax.security"/>
+  <allow pkg="javax.sql"/>
   <allow pkg="org.jspecify.annotations"/>
   <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>

@@ -458,6 +458,7 @@ public final class ConfigKeys {
         keys.add(ClockKeys.MAX_SKEW);
         keys.addAll(SecurityKeys.ALL);
         keys.addAll(ServiceKeys.ALL);
+        keys.addAll(ShardKeys.ALL);
         return keys;
     }
 
@@ -486,7 +487,9 @@ public final class ConfigKeys {
      * @return true for keys in the catalog and keys of bean methods
      */
     public static boolean known(String name) {
-        return ALL.stream().anyMatch(key -> key.name().equals(name)) || beanKey(name);
+        return ALL.stream().anyMatch(key -> key.name().equals(name))
+                || beanKey(name)
+                || ShardKeys.ofGroup(name) != null;
     }
 
     /**

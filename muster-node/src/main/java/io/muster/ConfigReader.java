@@ -330,6 +330,10 @@ final class ConfigReader {
             if (value != null) {
                 beans.put(name, value);
             }
+            ConfigKeys.Key ofShardGroup = ShardKeys.ofGroup(name);
+            if (ofShardGroup != null && values.set(ofShardGroup) != null) {
+                beans.put(name, canonical(ofShardGroup));
+            }
         }
         if (values.choice(MembershipKeys.DIVERGENCE).equals("report")) {
             beans.put(MembershipKeys.DIVERGENCE.name(), "report");

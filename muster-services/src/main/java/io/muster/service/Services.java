@@ -9,8 +9,13 @@ import io.muster.service.base.ServiceModule;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
+import io.muster.service.shard.ShardModule;
+import io.muster.service.shard.ShardPart;
+import io.muster.service.sharding.Sharding;
+import io.muster.service.sql.JdbcSteps;
 import io.muster.service.task.TaskModule;
 import io.muster.spi.CommandHandler;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -20,6 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +45,14 @@ public final class Services implements AutoCloseable {
     private final MusterConfig config;
     private final Map<Service, ServiceModule> modules = new EnumMap<>(Service.class);
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final JdbcSteps sql;
+    private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
     private volatile boolean ownsNode;
 
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
+        this.sql = new JdbcSteps(config.node().clusterName());
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
         }
@@ -52,6 +62,20 @@ public final class Services implements AutoCloseable {
         return switch (service) {
             case LOCKS -> new TaskModule();
         };
+    }
+
+    /** All parts are declared, so that enabling a further service is a rolling restart. */
+    private ShardModule shardModule() {
+        if (shards == null) {
+            List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
+            shards = new ShardModule(config, parts);
+        }
+        return shards;
+    }
+
+    /** The shards start first, as their parts need them, and stop first, as their work may use the other services. */
+    private Stream<ServiceModule> shardsAnd(Collection<ServiceModule> others) {
+        return Stream.concat(Stream.ofNullable(shards), others.stream());
     }
 
     /**
@@ -91,7 +115,7 @@ public final class Services implements AutoCloseable {
     /** {@return the handler of each group of these services, by group name} */
     public Map<String, CommandHandler> handlers() {
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
-        modules.values().forEach(module -> handlers.putAll(module.handlers()));
+        shardsAnd(modules.values()).forEach(module -> handlers.putAll(module.handlers()));
         return handlers;
     }
 
@@ -106,7 +130,8 @@ public final class Services implements AutoCloseable {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
         if (!config.membership().witness()) {
-            modules.values().forEach(module -> module.start(running));
+            sql.start(running.host());
+            shardsAnd(modules.values()).forEach(module -> module.start(running));
         }
         node = running;
     }
@@ -148,6 +173,32 @@ public final class Services implements AutoCloseable {
         return module(Service.LOCKS, TaskModule.class).schedules();
     }
 
+    /** {@return whether this node runs shards, which entities and workflows need} */
+    public boolean runsShards() {
+        return shards != null && !config.membership().witness();
+    }
+
+    /** {@return the status and the operations of the shards; needs entities or workflows} */
+    public Sharding sharding() {
+        String id = node().id();
+        if (!runsShards()) {
+            throw new ServiceException(
+                    "MUSTER-0801",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + id + "' runs no shards: call a node that runs entities or workflows");
+        }
+        return shardModule().sharding();
+    }
+
+    /**
+     * Sets the database of the methods with {@code sql = true}, which wait until there is one.
+     *
+     * @param database a pool of PostgreSQL connections that take no part in JTA transactions
+     */
+    public void useDataSource(DataSource database) {
+        sql.use(Objects.requireNonNull(database, "database"));
+    }
+
     private <M extends ServiceModule> M module(Service service, Class<M> type) {
         String name = service.name().toLowerCase(Locale.ROOT);
         if (!runs(service)) {
@@ -175,7 +226,7 @@ public final class Services implements AutoCloseable {
         }
         try {
             if (!config.membership().witness()) {
-                List.copyOf(modules.values()).reversed().forEach(ServiceModule::stop);
+                shardsAnd(List.copyOf(modules.values()).reversed()).forEach(ServiceModule::stop);
             }
         } finally {
             if (ownsNode) {

@@ -35,6 +35,7 @@ public final class ServiceDeployment {
 
     private static List<ServiceBinding> newBindings() {
         List<ServiceBinding> bindings = new ArrayList<>();
+        bindings.add(new SqlBinding());
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
         return bindings;

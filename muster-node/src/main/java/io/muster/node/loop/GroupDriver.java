@@ -130,6 +130,10 @@ public final class GroupDriver {
                 this::status,
                 proposals::batched,
                 groupContext.seed());
+        if (groupContext.name().startsWith("muster-shard-")) {
+            // The leaders of shards are spread by weight.
+            coordinator.ignorePriority();
+        }
         SessionOpener keeper = new SessionOpener(
                 groupContext.id(),
                 groupContext.sessions(),

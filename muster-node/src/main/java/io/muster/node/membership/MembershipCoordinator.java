@@ -48,6 +48,7 @@ public final class MembershipCoordinator {
     private final LeaderPlacement placement;
     private long leader;
     private boolean leads;
+    private boolean followsPriority = true;
     private long requests;
     private long tokens;
     // put to the replica
@@ -81,6 +82,11 @@ public final class MembershipCoordinator {
             asked.put(++requests, answer);
             replica.accept(new Input.TransferAsked(requests, target));
         });
+    }
+
+    /** Keeps {@code muster.leadership.priority} from moving the leader of this group. */
+    public void ignorePriority() {
+        followsPriority = false;
     }
 
     public LeaderPlacement placement() {
@@ -235,7 +241,9 @@ public final class MembershipCoordinator {
             if (!due.isEmpty()) {
                 replica.accept(new Input.MembershipAsked(++requests, due));
             }
-            placement.maybeYield(seen, now);
+            if (followsPriority) {
+                placement.maybeYield(seen, now);
+            }
         }
     }
 }

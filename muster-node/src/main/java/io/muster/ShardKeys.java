@@ -1,0 +1,59 @@
+package io.muster;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@link ConfigKeys} that configures the shards of entities and workflows, and their SQL steps. */
+final class ShardKeys {
+    private static final int SHARDS_MAX = 256;
+
+    static final List<ConfigKeys.Key> ALL = List.of(
+            new ConfigKeys.Key(
+                    "muster.shards",
+                    ConfigKeys.Type.INTEGER,
+                    1,
+                    SHARDS_MAX,
+                    List.of(),
+                    ConfigKeys.Default.of("12"),
+                    "Number of shards for entities and workflows. It is fixed when the cluster first runs them."),
+            new ConfigKeys.Key(
+                    "muster.shard.max-bytes",
+                    ConfigKeys.Type.SIZE,
+                    64L << 10,
+                    1L << 40,
+                    List.of(),
+                    ConfigKeys.Default.of("32MiB"),
+                    "Estimated heap size of one shard beyond which new work is refused. Every node holds all shards."),
+            new ConfigKeys.Key(
+                    "muster.shard.weight",
+                    ConfigKeys.Type.INTEGER,
+                    0,
+                    1000,
+                    List.of(),
+                    ConfigKeys.Default.of("1"),
+                    "This node's share of the shard leaders, relative to the other nodes. 0 drains it."),
+            new ConfigKeys.Key(
+                    "muster.sql.data-source",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "Name of the `DataSource` bean for methods with `sql = true`."));
+
+    private static final Pattern GROUP_KEY =
+            Pattern.compile("muster\\.shard-group\\.(?!default\\.)[a-z][a-z0-9-]{0,39}\\.(shards|label)");
+
+    private ShardKeys() {}
+
+    /** Returns the key of a named shard group, such as {@code muster.shard-group.gpu.label}, or null. */
+    static @Nullable ConfigKeys.Key ofGroup(String name) {
+        if (!GROUP_KEY.matcher(name).matches()) {
+            return null;
+        }
+        return name.endsWith(".shards")
+                ? new ConfigKeys.Key(name, ConfigKeys.Type.INTEGER, 1, SHARDS_MAX, List.of(), ConfigKeys.Default.computed("`muster.shards`"), "")
+                : new ConfigKeys.Key(name, ConfigKeys.Type.TEXT, 0, 0, List.of(), ConfigKeys.Default.computed("none"), "");
+    }
+}

@@ -1,0 +1,201 @@
+package io.muster.service.shard;
+
+import io.muster.ConfigKeys;
+import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.base.Driver;
+import io.muster.service.base.ServiceGroup;
+import io.muster.service.base.ServiceState;
+import io.muster.service.base.TimerDriver;
+import io.muster.service.base.Waits;
+import io.muster.service.base.Wakeup;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's access to all shards. No other class reads a replica or subscribes to one, so that a later release can
+ * place shards on some nodes only. This class is thread-safe.
+ */
+final class Shards {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final MusterNode node;
+    private final ShardLayout layout;
+    private final long maxBytes;
+    private final Map<ShardId, Replica> replicas = new HashMap<>();
+    private final Set<String> verified = ConcurrentHashMap.newKeySet();
+
+    private record Replica(
+            ShardState state,
+            ServiceGroup<ShardCommand, ShardReply> group,
+            Map<ShardState.ForCallers, List<Wakeup>> callers) {}
+
+    Shards(MusterNode node, ShardLayout layout) {
+        this.node = node;
+        this.layout = layout;
+        this.maxBytes =
+                node.config().number(ConfigKeys.named("muster.shard.max-bytes")).orElseThrow();
+    }
+
+    /** Adds a shard, before this object is shared. */
+    void add(ShardId id, ShardState state, ServiceState<ShardCommand, ShardReply> handler) {
+        replicas.put(id, new Replica(state, new ServiceGroup<>(node, id.name(), handler), new ConcurrentHashMap<>()));
+    }
+
+    /** Returns the node. */
+    MusterNode node() {
+        return node;
+    }
+
+    /** Returns the shard groups. */
+    ShardLayout layout() {
+        return layout;
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    private Replica replica(ShardId id) {
+        Replica replica = replicas.get(id);
+        if (replica == null) {
+            throw new ServiceException(
+                    "MUSTER-0851",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + node.id() + "' lacks " + id.name() + ": configure the same shard groups on all nodes");
+        }
+        return replica;
+    }
+
+    ShardReply call(ShardId id, ShardCommand command, WriteOptions options) {
+        return replica(id).group().call(command, options);
+    }
+
+    CompletableFuture<ShardReply> submit(ShardId id, ShardCommand command, WriteOptions options) {
+        return replica(id).group().submit(command, options);
+    }
+
+    WriteOptions options() {
+        return WriteOptions.of(node.config().calls().writeTimeout());
+    }
+
+    <T extends @Nullable Object> T read(ShardId id, Consistency level, Function<ShardState, T> query) {
+        Replica replica = replica(id);
+        return replica.group().read(level, () -> query.apply(replica.state()));
+    }
+
+    <T extends @Nullable Object> T local(ShardId id, Function<ShardState, T> query) {
+        return read(id, Consistency.LOCAL, query);
+    }
+
+    long leadingTerm(ShardId id) {
+        return replica(id).group().leadingTerm();
+    }
+
+    /** Returns the leader of a shard as far as this node knows. */
+    Optional<String> leader(ShardId id) {
+        return leadingTerm(id) > 0
+                ? Optional.of(node.id())
+                : Optional.ofNullable(node.glance(id.name()).leaderId());
+    }
+
+    TimerDriver startTimers(ShardId id) {
+        return TimerDriver.start(replica(id).group(), new ShardCommand.Tick());
+    }
+
+    /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */
+    void subscribe(ShardId id, Consumer<Object> onNotice, Runnable onReset) {
+        Replica replica = replica(id);
+        replica.group()
+                .subscribe(
+                        notice -> {
+                            if (notice instanceof ShardState.ForCallers key) {
+                                replica.callers().getOrDefault(key, List.of()).forEach(Wakeup::signal);
+                            } else {
+                                onNotice.accept(notice);
+                            }
+                        },
+                        onReset);
+    }
+
+    /** Repeats a local query after each notice for a key, and every second, until it has a result. */
+    <T> Optional<T> await(
+            ShardId id, ShardState.ForCallers key, Duration limit, Function<ShardState, @Nullable T> query)
+            throws InterruptedException {
+        Host host = node.host();
+        long deadline = Waits.deadline(host, limit);
+        Wakeup wakeup = new Wakeup(host);
+        Map<ShardState.ForCallers, List<Wakeup>> callers = replica(id).callers();
+        callers.merge(key, List.of(wakeup), (one, other) -> Stream.concat(one.stream(), other.stream())
+                .toList());
+        try {
+            while (true) {
+                T found = this.<@Nullable T>local(id, query);
+                Duration left = Waits.left(host, deadline);
+                if (found != null || !left.isPositive()) {
+                    return Optional.ofNullable(found);
+                }
+                wakeup.await(Waits.min(left, Driver.IDLE));
+            }
+        } finally {
+            callers.computeIfPresent(
+                    key,
+                    (same, all) -> all.size() == 1
+                            ? null
+                            : all.stream().filter(each -> !each.equals(wakeup)).toList());
+        }
+    }
+
+    /** Returns the number of shards that the first shard of a group has recorded here, or 0. */
+    int recorded(String group) {
+        return verified.contains(group) ? layout.count(group) : local(new ShardId(group, 0), ShardState::shards);
+    }
+
+    /** Refuses a call unless this node's number of shards is the recorded one. A new cluster must first record it. */
+    void verify(String group, Duration limit) {
+        if (verified.contains(group)) {
+            return;
+        }
+        int configured = layout.count(group);
+        long deadline = Waits.deadline(node.host(), limit);
+        while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
+            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+        }
+        int recorded = recorded(group);
+        if (recorded == 0) {
+            throw new ServiceException(
+                    "MUSTER-0852",
+                    ServiceException.Reason.UNAVAILABLE,
+                    "the shard group '" + group + "' has not had a leader yet: try again when a quorum is running,"
+                            + " with a voter that has the group's label, if any");
+        }
+        if (recorded != configured) {
+            String key =
+                    group.equals(ShardId.DEFAULT_GROUP) ? "muster.shards" : "muster.shard-group." + group + ".shards";
+            throw new ServiceException(
+                    "MUSTER-0850",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + node.id() + "' has " + key + "=" + configured + ", but the cluster was created with "
+                            + recorded + ": set " + key + "=" + recorded + " and restart the node");
+        }
+        verified.add(group);
+    }
+
+    /** Returns the estimated size of a shard on this node. */
+    long bytes(ShardId id) {
+        return local(id, ShardState::bytes);
+    }
+}

@@ -1,0 +1,38 @@
+package io.muster.service.sharding;
+
+import io.muster.Administration;
+import io.muster.MusterException;
+import io.muster.ServiceException;
+import io.muster.Backup;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+
+/** Shows and steers the shards. This interface is thread-safe. */
+public interface Sharding {
+    /** {@return all shards as this node sees them, without contacting another node} */
+    List<ShardStatus> status();
+
+    /** {@return the weight of this node, which is {@code muster.shard.weight} at first} */
+    int weight();
+
+    /**
+     * Changes the weight of this node until it restarts. Each node leads shards in proportion to its weight.
+     *
+     * @param weight 0 to 1,000; 0 drains the node
+     * @throws IllegalArgumentException if the weight is out of range
+     */
+    void setWeight(int weight);
+
+    /**
+     * Writes a backup like {@link Administration#backup(OutputStream, Duration)}, but holds the messages between shards
+     * while the snapshots are taken. Without the hold, a restore can lose such a message.
+     *
+     * @param out receives the backup, and is not closed
+     * @param timeout how long the snapshots may take
+     * @return the description of the backup
+     * @throws ServiceException if the snapshots outlast the hold, which ends after 10 seconds; nothing is written then
+     * @throws MusterException if the backup fails
+     */
+    Backup backup(OutputStream out, Duration timeout);
+}
