@@ -48,7 +48,7 @@ final class ShardKeys {
     private ShardKeys() {}
 
     /** Returns the key of a named shard group, such as {@code muster.shard-group.gpu.label}, or null. */
-    static @Nullable ConfigKeys.Key ofGroup(String name) {
+    static ConfigKeys.@Nullable Key ofGroup(String name) {
         if (!GROUP_KEY.matcher(name).matches()) {
             return null;
         }
