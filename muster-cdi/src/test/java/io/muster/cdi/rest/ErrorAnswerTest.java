@@ -23,6 +23,7 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
 import io.muster.ReentrantCallException;
+import io.muster.RequestException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.read.SessionTokenException;
@@ -67,6 +68,8 @@ class ErrorAnswerTest {
                 new Case(404, new GroupException(GroupException.Reason.GONE, "x", "no", null)),
                 new Case(409, new GroupException(GroupException.Reason.OTHER_KIND, "x", "a", null)),
                 new Case(504, new GroupException(GroupException.Reason.UNFINISHED, "x", "late", null)),
+                new Case(503, new RequestException(RequestException.Reason.UNREACHABLE, "n2")),
+                new Case(504, new RequestException(RequestException.Reason.NO_RESPONSE, "n2")),
                 new Case(503, new ApplyHaltedException(7, "an Error", ID)),
                 new Case(500, new DeploymentRejectedException(List.of("MUSTER-1001 X: is final"))));
     }
