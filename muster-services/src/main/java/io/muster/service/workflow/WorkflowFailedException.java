@@ -1,0 +1,29 @@
+package io.muster.service.workflow;
+
+import io.muster.ServiceException;
+
+/** Thrown to a caller that asks for the result of an execution that ended without one. */
+public final class WorkflowFailedException extends ServiceException {
+    private static final long serialVersionUID = 1L;
+
+    /** How the execution ended. */
+    private final WorkflowState state;
+
+    /**
+     * Creates the exception.
+     *
+     * @param info the closed execution
+     */
+    public WorkflowFailedException(WorkflowInfo info) {
+        super(
+                "MUSTER-0885",
+                Reason.CLOSED,
+                "workflow " + info.type() + "/" + info.key() + " ended as " + info.state() + ": " + info.failure());
+        this.state = info.state();
+    }
+
+    /** {@return how the execution ended} */
+    public WorkflowState state() {
+        return state;
+    }
+}

@@ -1,0 +1,30 @@
+package io.muster.service.workflow;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An expected failure. Thrown by workflow code, it fails the execution after its compensations. Thrown by an activity,
+ * it fails the step without a retry.
+ */
+public class WorkflowFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * Creates a failure.
+     *
+     * @param message the reason, which the execution keeps
+     */
+    public WorkflowFailure(String message) {
+        super(message);
+    }
+
+    /**
+     * Creates a failure with a cause, which is not stored.
+     *
+     * @param message the reason, which the execution keeps
+     * @param cause the cause
+     */
+    public WorkflowFailure(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,53 @@
+package io.muster.service.workflow;
+
+import java.time.Duration;
+
+/**
+ * The identity of a workflow.
+ *
+ * @param name its name, which is stored: 1 to 100 letters, digits and {@code . _ - : $}
+ * @param version the version of new executions, from 1
+ * @param retention how long a closed execution is kept
+ */
+public record WorkflowOptions(String name, int version, Duration retention) {
+    /**
+     * Checks the version and the retention.
+     *
+     * @throws IllegalArgumentException if one is out of range
+     */
+    public WorkflowOptions {
+        if (version < 1) {
+            throw new IllegalArgumentException("version is " + version + ": use 1 or more");
+        }
+        if (retention.compareTo(Duration.ofSeconds(1)) < 0 || retention.compareTo(Duration.ofDays(36_500)) > 0) {
+            throw new IllegalArgumentException("retention is " + retention + ": use 1 second to 100 years");
+        }
+    }
+
+    /**
+     * {@return version 1 with a retention of 24 hours}
+     *
+     * @param name the name of the workflow
+     */
+    public static WorkflowOptions named(String name) {
+        return new WorkflowOptions(name, 1, Duration.ofHours(24));
+    }
+
+    /**
+     * {@return a copy with another version}
+     *
+     * @param value the version of new executions
+     */
+    public WorkflowOptions withVersion(int value) {
+        return new WorkflowOptions(name, value, retention);
+    }
+
+    /**
+     * {@return a copy with another retention}
+     *
+     * @param value how long a closed execution is kept
+     */
+    public WorkflowOptions withRetention(Duration value) {
+        return new WorkflowOptions(name, version, value);
+    }
+}

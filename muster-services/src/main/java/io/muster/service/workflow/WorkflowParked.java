@@ -1,0 +1,10 @@
+package io.muster.service.workflow;
+
+/**
+ * The event that an execution was parked. The node that parked it fires it, at most once. With CDI, observe it.
+ *
+ * @param type the name of its workflow
+ * @param key its key
+ * @param reason why it was parked
+ */
+public record WorkflowParked(String type, String key, String reason) {}
