@@ -54,6 +54,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <msgpack.version>0.9.12</msgpack.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <cdi-api.version>4.0.1</cdi-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
     <microprofile-config.version>3.1</microprofile-config.version>
@@ -152,6 +153,17 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <!-- H2 contains MVStore, so both have one version. -->
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2-mvstore.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
