@@ -67,6 +67,7 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <guava.version>33.4.8-jre</guava.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <weld-junit5.version>4.0.3.Final</weld-junit5.version>

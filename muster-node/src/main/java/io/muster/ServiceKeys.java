@@ -23,6 +23,14 @@ final class ServiceKeys {
                     ConfigKeys.Default.computed("3 T"),
                     "Time without a renewal after which a node loses its locks, singletons and schedules."),
             new ConfigKeys.Key(
+                    "muster.collections.max-bytes",
+                    ConfigKeys.Type.SIZE,
+                    1L << 10,
+                    1L << 40,
+                    List.of(),
+                    ConfigKeys.Default.of("128MiB"),
+                    "Maximum size of all replicated collections: their keys and values, plus 256 bytes for each entry."),
+            new ConfigKeys.Key(
                     "muster.scheduling.adopt",
                     ConfigKeys.Type.CHOICE,
                     0,

@@ -6,6 +6,8 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.service.base.ServiceModule;
+import io.muster.service.collection.ReplicatedCollections;
+import io.muster.service.data.DataModule;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -60,6 +62,7 @@ public final class Services implements AutoCloseable {
 
     private ServiceModule create(Service service) {
         return switch (service) {
+            case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
         };
     }
@@ -156,6 +159,11 @@ public final class Services implements AutoCloseable {
      */
     public boolean runs(Service service) {
         return modules.containsKey(service) && !config.membership().witness();
+    }
+
+    /** {@return the collections; needs {@link Service#COLLECTIONS}} */
+    public ReplicatedCollections collections() {
+        return module(Service.COLLECTIONS, DataModule.class);
     }
 
     /** {@return the locks, semaphores and elections; needs {@link Service#LOCKS}} */

@@ -152,6 +152,7 @@ public class MusterExtension implements Extension {
                 SyntheticBeans.add(event, container, bean, made, facade);
             }
             addInjectables(event, made);
+            ServiceDiscovery.addNamedBeans(event, used.orElseThrow());
             OptionalBeans.addGroups(event, deployment.get().byGroup().keySet());
         }
     }

@@ -5,6 +5,10 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.service.Adopted;
 import io.muster.cdi.service.AdoptionBinding;
 import io.muster.cdi.service.ServiceDeployment;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
@@ -25,6 +29,15 @@ final class ServiceDiscovery {
     static void addInternals(BeforeBeanDiscovery event) {
         event.addInterceptorBinding(Adopted.class);
         ServiceDeployment.beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
+    }
+
+    static void addNamedBeans(AfterBeanDiscovery event, ServiceDeployment services) {
+        services.namedBeans().forEach((bean, instance) -> event.addBean()
+                .id("muster.named." + bean.name())
+                .types(bean.type(), Object.class)
+                .qualifiers(NamedLiteral.of(bean.name()), Any.Literal.INSTANCE)
+                .scope(ApplicationScoped.class)
+                .createWith(context -> instance.get()));
     }
 
     <T> void adopt(ProcessAnnotatedType<T> event) {

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.service.Services;
+import java.util.List;
 
 /** The CDI side of one service: it finds the service's annotations and injection points, checks them, and runs them. */
 public interface ServiceBinding {
@@ -12,6 +13,11 @@ public interface ServiceBinding {
 
     /** Checks what concerns several classes, after all were inspected. */
     default void finish(Inspection inspection) {}
+
+    /** Returns the beans that the container's extension must add for the inspected injection points. */
+    default List<NamedBean> namedBeans() {
+        return List.of();
+    }
 
     /** Registers what callers need. It runs right after the node has started, before the application's observers. */
     default void prepare(Services services, BeanAccess beans) {}

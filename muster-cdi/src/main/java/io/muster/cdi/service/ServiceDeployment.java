@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The services that one application uses, found by reflection on its classes, and their life cycle. */
@@ -36,6 +37,7 @@ public final class ServiceDeployment {
     private static List<ServiceBinding> newBindings() {
         List<ServiceBinding> bindings = new ArrayList<>();
         bindings.add(new SqlBinding());
+        bindings.add(new CollectionBinding());
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
         return bindings;
@@ -45,6 +47,7 @@ public final class ServiceDeployment {
     public static List<Class<?>> beans() {
         List<Class<?>> beans = new ArrayList<>();
         beans.add(ServiceRuntime.class);
+        beans.add(CollectionProducers.class);
         beans.add(TaskProducers.class);
         beans.add(AdoptionInterceptor.class);
         beans.add(AdoptedLocks.class);
@@ -108,6 +111,14 @@ public final class ServiceDeployment {
                                 "'" + name.toLowerCase(Locale.ROOT) + "' is not one of " + known);
             }
         }
+    }
+
+    /** Returns the beans that the container's extension must add, each with the supplier of its instance. */
+    public Map<NamedBean, Supplier<Object>> namedBeans() {
+        Map<NamedBean, Supplier<Object>> beans = new LinkedHashMap<>();
+        bindings.forEach(binding -> binding.namedBeans()
+                .forEach(bean -> beans.put(bean, () -> bean.create().apply(services))));
+        return beans;
     }
 
     /** Returns the application's groups followed by those of the services, so the first is always the application's. */

@@ -1,5 +1,7 @@
 package io.muster.cdi.rest;
 
+import io.muster.BackupException;
+import io.muster.ServiceException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,7 +72,15 @@ class ErrorAnswerTest {
                 new Case(504, new GroupException(GroupException.Reason.UNFINISHED, "x", "late", null)),
                 new Case(503, new RequestException(RequestException.Reason.UNREACHABLE, "n2")),
                 new Case(504, new RequestException(RequestException.Reason.NO_RESPONSE, "n2")),
-                new Case(503, new ApplyHaltedException(7, "an Error", ID)),
+                new Case(400, new ServiceException("MUSTER-0801", ServiceException.Reason.INVALID, "no")),
+new Case(404, new ServiceException("MUSTER-0805", ServiceException.Reason.NOT_FOUND, "no")),
+new Case(409, new ServiceException("MUSTER-0802", ServiceException.Reason.CONFLICT, "no")),
+new Case(410, new ServiceException("MUSTER-0801", ServiceException.Reason.CLOSED, "no")),
+new Case(500, new ServiceException("MUSTER-0801", ServiceException.Reason.MISUSE, "no")),
+new Case(503, new ServiceException("MUSTER-0803", ServiceException.Reason.UNAVAILABLE, "no")),
+new Case(504, new ServiceException("MUSTER-0801", ServiceException.Reason.UNKNOWN, "no")),
+new Case(500, new BackupException(BackupException.Reason.DAMAGED, "no", null)),
+new Case(503, new ApplyHaltedException(7, "an Error", ID)),
                 new Case(500, new DeploymentRejectedException(List.of("MUSTER-1001 X: is final"))));
     }
 

@@ -95,7 +95,7 @@ public final class ServiceGroup<C, R> {
 
     /** Subscribes to the group's notices, and returns the action that ends the subscription. */
     public Runnable subscribe(Consumer<Object> onNotice, Runnable onReset) {
-        AutoCloseable subscription = group.subscribe(new Subscriber() {
+        return subscribe(new Subscriber() {
             @Override
             public void notice(long index, Object notice) {
                 onNotice.accept(notice);
@@ -106,6 +106,11 @@ public final class ServiceGroup<C, R> {
                 onReset.run();
             }
         });
+    }
+
+    /** Subscribes to the group's notices, and returns the action that ends the subscription. */
+    public Runnable subscribe(Subscriber subscriber) {
+        AutoCloseable subscription = group.subscribe(subscriber);
         return () -> {
             try {
                 subscription.close();

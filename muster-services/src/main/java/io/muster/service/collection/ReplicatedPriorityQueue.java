@@ -1,0 +1,68 @@
+package io.muster.service.collection;
+
+import java.util.Optional;
+
+/**
+ * A queue of keyed items that all nodes share, sorted by priority and then by arrival. Iteration ascends page by page
+ * and is not a snapshot.
+ *
+ * @param <K> the key type
+ * @param <V> the value type
+ */
+public interface ReplicatedPriorityQueue<K, V>
+        extends Iterable<ReplicatedPriorityQueue.Item<K, V>>, ReplicatedObject<ReplicatedPriorityQueue<K, V>> {
+    /**
+     * An item of a queue.
+     *
+     * @param <K> the key type
+     * @param <V> the value type
+     * @param key the key, which is unique in the queue
+     * @param value the value
+     * @param priority the priority
+     */
+    record Item<K, V>(K key, V value, long priority) {}
+
+    /** Adds an item or replaces the one with its key. It keeps its place if its priority stays the same. */
+    void put(K key, V value, long priority);
+
+    /**
+     * Adds an item like {@link #put(Object, Object, long)}, and evicts the lowest one if the queue is then too long.
+     *
+     * @param key the key
+     * @param value the value
+     * @param priority the priority
+     * @param capacity the size above which one item is evicted; at least 1
+     * @return the evicted item, which may be the new one
+     */
+    Optional<Item<K, V>> put(K key, V value, long priority, int capacity);
+
+    /** Changes the priority of an item, and returns whether the queue has the key. */
+    boolean updatePriority(K key, long priority);
+
+    /** Returns the item with a key. */
+    Optional<Item<K, V>> find(K key);
+
+    /** Removes and returns the item with a key. */
+    Optional<Item<K, V>> remove(K key);
+
+    /** Returns the earliest item with the lowest priority. */
+    Optional<Item<K, V>> peekMin();
+
+    /** Returns the earliest item with the highest priority. */
+    Optional<Item<K, V>> peekMax();
+
+    /** Removes and returns the earliest item with the lowest priority. No two callers get the same item. */
+    Optional<Item<K, V>> pollMin();
+
+    /** Removes and returns the earliest item with the highest priority. No two callers get the same item. */
+    Optional<Item<K, V>> pollMax();
+
+    /** Removes all items whose priority is between two inclusive bounds, and returns their number. */
+    int removeRange(long lowest, long highest);
+
+    /** Returns the number of items. */
+    int size();
+
+    /** Removes all items. */
+    void clear();
+}
