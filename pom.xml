@@ -68,8 +68,10 @@
     <archunit.version>1.5.0</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <guava.version>33.4.8-jre</guava.version>
+    <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
+    <weld.version>5.1.2.Final</weld.version>
     <weld-junit5.version>4.0.3.Final</weld-junit5.version>
     <smallrye-config.version>3.17.2</smallrye-config.version>
     <smallrye-health.version>4.3.0</smallrye-health.version>

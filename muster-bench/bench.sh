@@ -7,6 +7,7 @@
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 #   bench.sh divergence          write throughput with and without the comparison of replicas
 #   bench.sh tls [rounds [secs]] write throughput with and without TLS
+#   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -27,6 +28,7 @@ if [ "${1:-}" = recovery ]; then program=RecoveryBenchmark; shift; fi
 if [ "${1:-}" = groups ]; then program=GroupsBenchmark; shift; fi
 if [ "${1:-}" = divergence ]; then program=DivergenceBenchmark; shift; fi
 if [ "${1:-}" = tls ]; then program=TlsBenchmark; shift; fi
+if [ "${1:-}" = services ]; then program=ServicesBenchmark; shift; fi
 heap=()
 if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
 exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"

@@ -68,6 +68,24 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.helidon.microprofile.scheduling</groupId>
+      <artifactId>helidon-microprofile-scheduling</artifactId>
+      <version>${helidon-scheduling.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.helidon.scheduling</groupId>
+          <artifactId>helidon-scheduling</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.helidon.scheduling</groupId>
+      <artifactId>helidon-scheduling</artifactId>
+      <version>${helidon-scheduling.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

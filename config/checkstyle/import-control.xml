@@ -239,6 +239,10 @@
 
   <!-- Benchmarks measure internal classes too. -->
   <subpackage name="bench">
+    <allow pkg="jakarta"/>
+    <allow pkg="org.eclipse.microprofile.config"/>
+    <allow pkg="org.jboss.weld.environment.se"/>
+    <allow pkg="io.smallrye.config"/>
     <allow pkg="io.muster"/>
   </subpackage>
 

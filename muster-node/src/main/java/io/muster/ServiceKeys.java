@@ -29,7 +29,7 @@ final class ServiceKeys {
                     1L << 40,
                     List.of(),
                     ConfigKeys.Default.of("128MiB"),
-                    "Maximum size of all replicated collections: their keys and values, plus 256 bytes for each entry."),
+                    "Maximum size of all collections: their keys and values, plus 256 bytes for each entry."),
             new ConfigKeys.Key(
                     "muster.scheduling.adopt",
                     ConfigKeys.Type.CHOICE,

@@ -1,13 +1,12 @@
 package io.muster.cdi.rest;
 
-import io.muster.BackupException;
-import io.muster.ServiceException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyHaltedException;
+import io.muster.BackupException;
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
 import io.muster.CommandId;
@@ -26,6 +25,7 @@ import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
 import io.muster.ReentrantCallException;
 import io.muster.RequestException;
+import io.muster.ServiceException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.read.SessionTokenException;
@@ -73,14 +73,14 @@ class ErrorAnswerTest {
                 new Case(503, new RequestException(RequestException.Reason.UNREACHABLE, "n2")),
                 new Case(504, new RequestException(RequestException.Reason.NO_RESPONSE, "n2")),
                 new Case(400, new ServiceException("MUSTER-0801", ServiceException.Reason.INVALID, "no")),
-new Case(404, new ServiceException("MUSTER-0805", ServiceException.Reason.NOT_FOUND, "no")),
-new Case(409, new ServiceException("MUSTER-0802", ServiceException.Reason.CONFLICT, "no")),
-new Case(410, new ServiceException("MUSTER-0801", ServiceException.Reason.CLOSED, "no")),
-new Case(500, new ServiceException("MUSTER-0801", ServiceException.Reason.MISUSE, "no")),
-new Case(503, new ServiceException("MUSTER-0803", ServiceException.Reason.UNAVAILABLE, "no")),
-new Case(504, new ServiceException("MUSTER-0801", ServiceException.Reason.UNKNOWN, "no")),
-new Case(500, new BackupException(BackupException.Reason.DAMAGED, "no", null)),
-new Case(503, new ApplyHaltedException(7, "an Error", ID)),
+                new Case(404, new ServiceException("MUSTER-0805", ServiceException.Reason.NOT_FOUND, "no")),
+                new Case(409, new ServiceException("MUSTER-0802", ServiceException.Reason.CONFLICT, "no")),
+                new Case(410, new ServiceException("MUSTER-0801", ServiceException.Reason.CLOSED, "no")),
+                new Case(500, new ServiceException("MUSTER-0801", ServiceException.Reason.MISUSE, "no")),
+                new Case(503, new ServiceException("MUSTER-0803", ServiceException.Reason.UNAVAILABLE, "no")),
+                new Case(504, new ServiceException("MUSTER-0801", ServiceException.Reason.UNKNOWN, "no")),
+                new Case(500, new BackupException(BackupException.Reason.DAMAGED, "no", null)),
+                new Case(503, new ApplyHaltedException(7, "an Error", ID)),
                 new Case(500, new DeploymentRejectedException(List.of("MUSTER-1001 X: is final"))));
     }
 
@@ -108,6 +108,9 @@ new Case(503, new ApplyHaltedException(7, "an Error", ID)),
                 .importPackages("io.muster").stream()
                         .filter(type -> type.isAssignableTo(MusterException.class))
                         .filter(type -> !type.isEquivalentTo(MusterException.class))
+                        // Subclasses of ServiceException are mapped by its reason.
+                        .filter(type -> type.isEquivalentTo(ServiceException.class)
+                                || !type.isAssignableTo(ServiceException.class))
                         .map(type -> type.getName())
                         .collect(Collectors.toSet());
         Set<String> tested =

@@ -86,9 +86,9 @@ final class Element<T> {
         if (raw.isRecord() && depth < 8) {
             Stream.of(raw.getRecordComponents()).forEach(part -> checkKey(part.getGenericType(), depth + 1));
         } else if (!raw.isEnum() && !SIMPLE_KEYS.contains(raw)) {
-            throw new IllegalArgumentException(
-                    type.getTypeName()
-                            + " cannot be part of a key. Use a string, an integer, a boolean, an enum, a UUID or a record of these");
+            throw new IllegalArgumentException(type.getTypeName()
+                    + " cannot be part of a key. Use a string, an integer, a boolean, an enum, a UUID"
+                    + " or a record of these");
         }
     }
 

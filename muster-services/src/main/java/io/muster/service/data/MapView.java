@@ -1,6 +1,5 @@
 package io.muster.service.data;
 
-import io.muster.raft.Entry;
 import io.muster.service.base.Bytes;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;

@@ -33,7 +33,9 @@ record Slots<V>(DataAccess access, Element<V> values) {
         return value == null ? null : values.encode(value);
     }
 
-    /** Equal values can have different bytes, such as after their class has gained a field; then it takes two entries. */
+    /**
+     * Equal values can have different bytes, such as after their class has gained a field; then it takes two entries.
+     */
     boolean compareAndSet(Bytes key, @Nullable V expected, @Nullable V value) {
         Runnable limit = access.contentionLimit();
         Bytes bytes = encode(expected);

@@ -16,6 +16,7 @@ import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
+import io.muster.service.base.Waits;
 import io.muster.testing.linear.Action;
 import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;
@@ -90,6 +91,11 @@ class CollectionsTest {
             map(cluster, watching).watch(change -> {
                 resets.addAndGet(change instanceof Change.Reset ? 1 : 0);
                 follow(copy, change);
+                if (change instanceof Change.Put<String, Integer> put
+                        && put.key().equals("slow")) {
+                    Waits.doneUninterruptibly(
+                            cluster.sim().node(watching).host(), new CompletableFuture<>(), Duration.ofSeconds(5));
+                }
             });
             cluster.sim().runFor(SECOND);
             cluster.sim().partition(watching);
@@ -106,9 +112,10 @@ class CollectionsTest {
             assertEquals(2, resets.get());
             assertEquals(
                     map.version(), map(cluster, watching).at(Consistency.LOCAL).version());
+            map.put("slow", 0);
             map.putAll(IntStream.range(0, 11_000).boxed().collect(Collectors.toMap(i -> "n" + i, i -> i)));
             map.remove("n5");
-            cluster.sim().runFor(SECOND);
+            cluster.sim().runFor(Duration.ofSeconds(10));
             assertEquals(Map.copyOf(map), copy);
             assertEquals(3, resets.get());
             cluster.sim().converge();
