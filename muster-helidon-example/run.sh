@@ -133,6 +133,8 @@ Try:
   curl http://127.0.0.1:$last/kv/greeting
   curl -X POST 'http://127.0.0.1:8081/counters/visits/add?delta=1'
   curl -X POST 'http://127.0.0.1:8081/locks/export/acquire?waitMs=1000&holdMs=10000'
+  curl -H 'Content-Type: application/json' -d '{"cents":5,"ref":"d1"}' http://127.0.0.1:8081/wallets/ann/deposits
+  curl http://127.0.0.1:$last/wallets/ann
   curl http://127.0.0.1:$last/singletons/pulse
   curl http://127.0.0.1:$last/schedules/latest/records
 

@@ -5,5 +5,7 @@ public enum Service {
     /** Maps, sets, lists, priority queues, references and counters. */
     COLLECTIONS,
     /** Locks, semaphores, leader election, singletons and schedules. */
-    LOCKS
+    LOCKS,
+    /** Entities, which run on shards. */
+    ENTITIES
 }

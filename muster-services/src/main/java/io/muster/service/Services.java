@@ -1,5 +1,8 @@
 package io.muster.service;
 
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.rpc.EntityModule;
+import io.muster.service.inbox.Inboxes;
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
@@ -64,6 +67,7 @@ public final class Services implements AutoCloseable {
         return switch (service) {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
+            case ENTITIES -> new EntityModule(shardModule(), sql);
         };
     }
 
@@ -71,6 +75,7 @@ public final class Services implements AutoCloseable {
     private ShardModule shardModule() {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
+            parts.add(Inboxes.PART);
             shards = new ShardModule(config, parts);
         }
         return shards;
@@ -179,6 +184,11 @@ public final class Services implements AutoCloseable {
     /** {@return the schedules; needs {@link Service#LOCKS}} */
     public ClusterSchedules schedules() {
         return module(Service.LOCKS, TaskModule.class).schedules();
+    }
+
+    /** {@return the entity types and their stored messages; needs {@link Service#ENTITIES}} */
+    public ClusterEntities entities() {
+        return module(Service.ENTITIES, EntityModule.class).entities();
     }
 
     /** {@return whether this node runs shards, which entities and workflows need} */

@@ -38,6 +38,7 @@ public final class ServiceDeployment {
         List<ServiceBinding> bindings = new ArrayList<>();
         bindings.add(new SqlBinding());
         bindings.add(new CollectionBinding());
+        bindings.add(new EntityBinding());
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
         return bindings;
@@ -49,6 +50,7 @@ public final class ServiceDeployment {
         beans.add(ServiceRuntime.class);
         beans.add(CollectionProducers.class);
         beans.add(TaskProducers.class);
+        beans.add(EntityProducers.class);
         beans.add(AdoptionInterceptor.class);
         beans.add(AdoptedLocks.class);
         return beans;

@@ -72,6 +72,11 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.read(shard, level, state -> query.apply(state.logic(part)));
     }
 
+    /** Runs a query on this replica as it is, without any check or wait. For metrics. */
+    public <T extends @Nullable Object> T peek(ShardId shard, Function<P, T> query) {
+        return shards.local(shard, state -> query.apply(state.logic(part)));
+    }
+
     /**
      * Waits until a local query returns a value, and returns empty at the limit. The query runs at once, after each
      * {@link PartContext#wakeCallers} with an equal key, and every second.

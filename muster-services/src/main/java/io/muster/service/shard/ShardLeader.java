@@ -81,20 +81,27 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
      * ends; a hand-over first waits 2 s for it.
      */
     public boolean start(String name, Task task) {
-        return tenure.start(name, quietly(task), false);
+        return start(name, task, () -> {});
+    }
+
+    /** Like {@link #start}, and runs {@code skipped} on the new thread if the leader has ended before the task began. */
+    public boolean start(String name, Task task, Runnable skipped) {
+        return tenure.start(name, quietly(task, skipped), false);
     }
 
     /** Like {@link #start}, but for a thread that helps running work to finish, so a hand-over does not refuse it. */
     public boolean startHelper(String name, Task task) {
-        return tenure.start(name, quietly(task), true);
+        return tenure.start(name, quietly(task, () -> {}), true);
     }
 
-    private Runnable quietly(Task task) {
+    private Runnable quietly(Task task, Runnable skipped) {
         return () -> {
             try {
                 if (tenure.active()) {
                     task.run();
-                }
+                } else {
+ skipped.run();
+}
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (MusterException e) {

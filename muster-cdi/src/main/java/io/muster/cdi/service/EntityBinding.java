@@ -1,0 +1,190 @@
+package io.muster.cdi.service;
+
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.cdi.ClusterEntity;
+import io.muster.codec.Codecs;
+import io.muster.service.entity.Entities;
+import io.muster.service.rpc.EntityModel;
+import io.muster.service.entity.EntityType;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import io.muster.MusterConfig;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.muster.service.entity.OnIdle;
+import java.lang.reflect.ParameterizedType;
+import io.muster.cdi.Replicated;
+import io.muster.service.entity.Rpc;
+import io.muster.service.Service;
+import io.muster.ServiceException;
+import io.muster.service.Services;
+import java.util.Set;
+import io.muster.service.shard.ShardLayout;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.lang.reflect.Type;
+import jakarta.enterprise.context.NormalScope;
+import jakarta.inject.Singleton;
+import io.muster.cdi.extension.model.Problems;
+
+/** Finds, checks and registers {@link ClusterEntity} beans. */
+final class EntityBinding implements ServiceBinding {
+    private final EntityBeans objects = new EntityBeans();
+    private final Set<Class<?>> beans = new LinkedHashSet<>();
+    private final List<InjectionSite> clients = new ArrayList<>();
+    private final Map<String, Found> types = new TreeMap<>();
+
+    private record Found(Class<?> bean, EntityType<?> type, EntityModel model) {}
+
+    /** Returns the {@code T} of {@code Entities<T>}, or null if it is not a class. */
+    static @Nullable Class<?> apiOf(Type type) {
+        return type instanceof ParameterizedType generic && generic.getActualTypeArguments()[0] instanceof Class<?> api ? api : null;
+    }
+
+    @Override
+    public void inspect(InjectionSite site, Inspection inspection) {
+        if (site.rawType() == Entities.class) {
+            clients.add(site);
+        } else if (site.rawType() == ClusterEntities.class) {
+            inspection.enable(Service.ENTITIES);
+        } else if (site.rawType().isAnnotationPresent(ClusterEntity.class)) {
+            inspection.problems().error(1648, site.where(), "injects the entity " + site.rawType().getSimpleName()
+                    + " as a plain bean. Inject Entities of its interface instead");
+        }
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        beans.add(bean);
+    }
+
+    @Override
+    public void finish(Inspection inspection) {
+        Set<Class<?>> members = new HashSet<>();
+        for (Class<?> bean : beans) {
+            ClusterEntity entity = bean.getAnnotation(ClusterEntity.class);
+            if (entity != null) {
+                inspection.enable(Service.ENTITIES);
+                members.add(bean);
+                members.addAll(List.of(entity.groups()));
+                entity(bean, entity, inspection);
+            }
+        }
+        beans.forEach(bean -> checkMethods(bean, members.contains(bean), inspection.problems()));
+        clients.forEach(site -> checkClient(site, inspection.problems()));
+    }
+
+    private static List<Class<?>> apis(Class<?> bean) {
+        return Stream.<Class<?>>iterate(bean, Objects::nonNull, Class::getSuperclass)
+                .<Class<?>>flatMap(owner -> Stream.of(owner.getInterfaces()))
+                .filter(EntityModel::isApi)
+                .distinct()
+                .toList();
+    }
+
+    private void entity(Class<?> bean, ClusterEntity entity, Inspection inspection) {
+        Problems problems = inspection.problems();
+        String where = bean.getSimpleName();
+        List<Class<?>> members = Stream.concat(Stream.<Class<?>>of(bean), Stream.of(entity.groups())).toList();
+        for (Class<?> member : members) {
+            if (apis(member).isEmpty() || !beans.contains(member)) {
+                problems.error(1641, member.getSimpleName(), "cannot be called as a part of " + where
+                        + ". Make it a bean that implements an interface with @Rpc methods");
+                return;
+            }
+        }
+        if (Stream.of(bean.getAnnotations()).map(Annotation::annotationType).anyMatch(EntityBinding::sharesInstances)) {
+            problems.error(1646, where, "would share one instance among all entities. Remove its scope or @Replicated");
+        }
+        try {
+            EntityType<?> type = define(bean, apis(bean).getFirst(), entity, inspection);
+            new ShardLayout(inspection.config()).count(type.shardGroup());
+            EntityModel model = new EntityModel(type, new Codecs(), problems::error);
+            model.sqlMethods().forEach(method -> checkSql(method, members, inspection));
+            Found other = types.putIfAbsent(type.name(), new Found(bean, type, model));
+            if (other != null) {
+                problems.error(1640, bean.getName(), "has the name '" + type.name() + "' of " + other.bean().getName() + ". Set another name");
+            }
+        } catch (IllegalArgumentException | ServiceException e) {
+            problems.error(1640, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static boolean sharesInstances(Class<? extends Annotation> annotation) {
+        return annotation.isAnnotationPresent(NormalScope.class) || annotation == Singleton.class || annotation == Replicated.class;
+    }
+
+    private <T> EntityType<T> define(Class<?> bean, Class<T> api, ClusterEntity entity, Inspection inspection) {
+        Class<?>[] further = apis(bean).stream().skip(1).toArray(Class<?>[]::new);
+        EntityType.Builder<T> builder = EntityType.builder(
+                        entity.name().isEmpty() ? bean.getSimpleName() : entity.name(), api, self -> api.cast(objects.create(bean)), further)
+                .shardGroup(inspection.expand(entity.shardGroup()))
+                .maxIdle(MusterConfig.duration(inspection.expand(entity.maxIdle())))
+                .mailbox(entity.mailbox())
+                .concurrency(entity.concurrency())
+                .maxDeliveries(entity.maxDeliveries())
+                .container(objects);
+        for (Class<?> group : entity.groups()) {
+            builder.group(self -> objects.create(group), apis(group).toArray(Class<?>[]::new));
+        }
+        return builder.build();
+    }
+
+    private static void checkSql(Method declared, List<Class<?>> members, Inspection inspection) {
+        for (Class<?> member : members) {
+            if (declared.getDeclaringClass().isAssignableFrom(member)) {
+                Method implemented = Inspection.methods(member).stream()
+                        .filter(method -> method.getName().equals(declared.getName())
+                                && Arrays.equals(method.getParameterTypes(), declared.getParameterTypes()))
+                        .findFirst()
+                        .orElse(declared);
+                SqlBinding.check(member, implemented, 1649, inspection);
+            }
+        }
+    }
+
+    private static void checkMethods(Class<?> bean, boolean member, Problems problems) {
+        int hooks = 0;
+        for (Method method : Inspection.methods(bean)) {
+            String where = bean.getSimpleName() + "." + method.getName();
+            if (method.isAnnotationPresent(Rpc.class)) {
+                problems.error(1642, where, "has @Rpc, which has no effect in a class. Put it on the method of an interface");
+            }
+            if (!method.isAnnotationPresent(OnIdle.class)) {
+                continue;
+            }
+            hooks++;
+            if (!member || hooks > 1 || method.getParameterCount() > 0 || Modifier.isStatic(method.getModifiers())
+                    || (method.getReturnType() != void.class && method.getReturnType() != boolean.class)) {
+                problems.error(1647, where, "cannot be the @OnIdle method. Use one instance method of an entity, without"
+                        + " parameters, that returns boolean or void");
+            }
+        }
+    }
+
+    private void checkClient(InjectionSite site, Problems problems) {
+        Class<?> api = apiOf(site.type());
+        List<String> offering = types.values().stream()
+                .filter(found -> api != null && found.model().offers(api))
+                .map(found -> found.type().name())
+                .toList();
+        if (offering.size() != 1) {
+            problems.error(1648, site.where(), offering.isEmpty()
+                    ? "injects " + site.type().getTypeName() + ", but no @ClusterEntity implements that interface. Declare one"
+                    : "injects an interface of all of " + offering + ". Inject ClusterEntities and name the type, or use ref(id).as(...)");
+        }
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess access) {
+        objects.use(access);
+        types.values().forEach(found -> services.entities().register(found.type()));
+    }
+}

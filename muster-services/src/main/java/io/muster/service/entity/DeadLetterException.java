@@ -1,0 +1,26 @@
+package io.muster.service.entity;
+
+import io.muster.ServiceException;
+
+/** Thrown when a persisted call has become a dead letter. It has no result unless it is requeued. */
+public class DeadLetterException extends ServiceException {
+    private static final long serialVersionUID = 1L;
+
+    private final String messageId;
+
+    /**
+     * Creates the exception.
+     *
+     * @param messageId the id of the dead letter
+     * @param failure its last failure
+     */
+    public DeadLetterException(String messageId, String failure) {
+        super("MUSTER-0855", Reason.MISUSE, "message " + messageId + " is a dead letter after " + failure + ": remove the cause, then requeue or drop it");
+        this.messageId = messageId;
+    }
+
+    /** {@return the id of the dead letter} */
+    public String messageId() {
+        return messageId;
+    }
+}

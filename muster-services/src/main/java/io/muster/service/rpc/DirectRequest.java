@@ -1,0 +1,23 @@
+package io.muster.service.rpc;
+
+import io.muster.service.inbox.InboxCommand;
+import io.muster.service.base.ServiceCodecs;
+import io.muster.service.shard.ShardId;
+import io.muster.codec.TypeCodec;
+
+/** A best-effort request to the leader of a shard, outside the log. */
+sealed interface DirectRequest {
+    /** The topic of these requests. */
+    String TOPIC = "muster.entities";
+
+    /** The codec of requests. */
+    TypeCodec<DirectRequest> CODEC = ServiceCodecs.of(DirectRequest.class);
+
+    ShardId shard();
+
+    /** Runs a method, unless it has waited longer than its caller does. A tell has no limit, and is answered at once. */
+    record Invoke(ShardId shard, InboxCommand.Call call, boolean tell, long millis) implements DirectRequest {}
+
+    /** Asks for the next page of a stream that was opened under a token, or closes it. */
+    record Pull(ShardId shard, long token, long stream, boolean close) implements DirectRequest {}
+}
