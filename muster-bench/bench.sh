@@ -8,6 +8,7 @@
 #   bench.sh divergence          write throughput with and without the comparison of replicas
 #   bench.sh tls [rounds [secs]] write throughput with and without TLS
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
+#   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -18,7 +19,7 @@ export JAVA_HOME
 cd "$root"
 mvn --batch-mode --quiet -DskipTests -pl muster-bench -am compile
 mvn --batch-mode --quiet -pl muster-bench -am dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >/dev/null
-classpath=$here/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
+classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
 if [ "${1:-}" = simulator ]; then
     # Pre-touch the heap so that page faults are not counted as simulator time.
     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms1g -Xmn200m -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch -cp "$classpath" io.muster.bench.SimSpeed "${@:2}"
@@ -29,6 +30,7 @@ if [ "${1:-}" = groups ]; then program=GroupsBenchmark; shift; fi
 if [ "${1:-}" = divergence ]; then program=DivergenceBenchmark; shift; fi
 if [ "${1:-}" = tls ]; then program=TlsBenchmark; shift; fi
 if [ "${1:-}" = services ]; then program=ServicesBenchmark; shift; fi
+if [ "${1:-}" = entities ]; then program=EntityBenchmark; shift; fi
 heap=()
 if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
 exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"

@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>muster-services</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>muster-testing</artifactId>
     </dependency>
     <dependency>
