@@ -1,28 +1,28 @@
 package io.muster.bench;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.muster.service.entity.Entities;
-import io.muster.service.entity.EntityType;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import io.muster.testing.proxy.FreePort;
 import io.muster.Group;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.atomic.LongAdder;
 import io.muster.MusterNode;
-import java.nio.file.Path;
-import io.muster.service.entity.Rpc;
+import io.muster.WriteOptions;
 import io.muster.service.Service;
 import io.muster.service.Services;
-import java.util.stream.Stream;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.Rpc;
+import io.muster.testing.proxy.FreePort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
-import io.muster.WriteOptions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares persisted entity calls with plain writes on three nodes in one process, in interleaved rounds.
@@ -68,10 +68,16 @@ public final class EntityBenchmark {
 
     private static List<Services> start(Path root, List<FreePort> ports) {
         String secret = UUID.randomUUID().toString();
-        String peers = IntStream.range(0, 3).mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i).number()).collect(Collectors.joining(","));
+        String peers = IntStream.range(0, 3)
+                .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i).number())
+                .collect(Collectors.joining(","));
         return IntStream.range(0, 3)
                 .mapToObj(i -> Services.start(
-                        MusterNode.builder().nodeId("n" + i).host("127.0.0.1").port(ports.get(i).number()).peers(peers)
+                        MusterNode.builder()
+                                .nodeId("n" + i)
+                                .host("127.0.0.1")
+                                .port(ports.get(i).number())
+                                .peers(peers)
                                 .dataDirectory(root.resolve("n" + i))
                                 .property("muster.auth.secret", secret)
                                 .handler(MusterNode.DEFAULT_GROUP, (command, context) -> command),
@@ -86,7 +92,8 @@ public final class EntityBenchmark {
                     return sum;
                 })
                 .build();
-        List<Entities<Sum>> sums = nodes.stream().map(node -> node.entities().register(type)).toList();
+        List<Entities<Sum>> sums =
+                nodes.stream().map(node -> node.entities().register(type)).toList();
         // In both cases the callers are spread over the nodes, as behind a load balancer.
         IntFunction<Runnable> entity = caller -> {
             Sum sum = sums.get(caller % 3).ref("sum-" + caller).timeout(TIMEOUT).client();
@@ -109,10 +116,17 @@ public final class EntityBenchmark {
             long calls = entityFirst ? first : second;
             long writes = entityFirst ? second : first;
             ratios.add((double) calls / writes);
-            System.out.printf(Locale.ROOT, "round %d: %d persisted calls, %d plain writes, ratio %.3f%n", round, calls, writes, ratios.getLast());
+            System.out.printf(
+                    Locale.ROOT,
+                    "round %d: %d persisted calls, %d plain writes, ratio %.3f%n",
+                    round,
+                    calls,
+                    writes,
+                    ratios.getLast());
         }
         ratios.sort(null);
-        System.out.printf(Locale.ROOT, "median persisted / plain = %.3f, target %.2f%n", ratios.get((rounds - 1) / 2), TARGET);
+        System.out.printf(
+                Locale.ROOT, "median persisted / plain = %.3f, target %.2f%n", ratios.get((rounds - 1) / 2), TARGET);
     }
 
     private static long load(IntFunction<Runnable> callers, Duration length) {
@@ -121,11 +135,13 @@ public final class EntityBenchmark {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             IntStream.range(0, CALLERS)
                     .mapToObj(callers)
-                    .map(call -> CompletableFuture.runAsync(() -> {
-                        for (; System.nanoTime() - end < 0; count.increment()) {
-                            call.run();
-                        }
-                    }, threads))
+                    .map(call -> CompletableFuture.runAsync(
+                            () -> {
+                                for (; System.nanoTime() - end < 0; count.increment()) {
+                                    call.run();
+                                }
+                            },
+                            threads))
                     .toList()
                     .forEach(CompletableFuture::join);
         }

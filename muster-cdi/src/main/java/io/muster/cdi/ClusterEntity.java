@@ -1,11 +1,11 @@
 package io.muster.cdi;
 
 import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.inject.Stereotype;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import jakarta.enterprise.inject.Stereotype;
 import java.lang.annotation.Target;
 
 /**

@@ -1,7 +1,7 @@
 package io.muster.example;
 
-import java.util.List;
 import io.muster.service.entity.Rpc;
+import java.util.List;
 
 /** A wallet: an entity with a balance in cents. */
 public interface Wallet {

@@ -1,13 +1,14 @@
 package io.muster.example;
 
-import java.util.ArrayList;
+import io.muster.MusterConfig;
 import io.muster.cdi.ClusterEntity;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import jakarta.inject.Inject;
-import java.util.List;
-import io.muster.MusterConfig;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.openjdk.jcstress.annotations.State;
 
 /** One wallet. Its state is saved with the result of each call, so it has no fields of its own. */
 @ClusterEntity(name = "wallet")
@@ -42,7 +43,8 @@ public class WalletEntity implements Wallet {
         }
         List<String> refs = new ArrayList<>(state.refs());
         refs.add(ref);
-        self.save(new State(balance, state.count() + 1, refs.subList(Math.max(0, refs.size() - REFS_KEPT), refs.size())));
+        self.save(
+                new State(balance, state.count() + 1, refs.subList(Math.max(0, refs.size() - REFS_KEPT), refs.size())));
         return balance;
     }
 

@@ -1,23 +1,23 @@
 package io.muster.example;
 
-import jakarta.enterprise.context.ApplicationScoped;
-import java.time.Duration;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityRef;
-import jakarta.ws.rs.GET;
-import jakarta.ws.rs.HeaderParam;
+import io.muster.service.entity.StoredMessage;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
-import jakarta.ws.rs.core.MediaType;
-import org.jspecify.annotations.Nullable;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.nio.charset.StandardCharsets;
-import io.muster.service.entity.StoredMessage;
-import jakarta.ws.rs.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** REST routes for wallets. Any node answers; the wallet runs on the leader of its shard. */
 @ApplicationScoped
@@ -60,7 +60,8 @@ public class WalletResource {
     /** Moves money to another wallet. */
     @POST
     @Path("/transfers")
-    public Response transfer(@PathParam("id") String id, @HeaderParam("Idempotency-Key") @Nullable String key, @Nullable String text) {
+    public Response transfer(
+            @PathParam("id") String id, @HeaderParam("Idempotency-Key") @Nullable String key, @Nullable String text) {
         JsonObject body = Rest.body(text);
         String to = Rest.string(body, "to");
         // A wrong id must fail here, not in each delivery.
@@ -77,7 +78,16 @@ public class WalletResource {
     public Response get(@PathParam("id") String id) {
         Wallet.Statement statement = wallet(id, null).client().statement();
         Wallet.State state = statement.state();
-        return Rest.json(200, "balance", state.balance(), "count", state.count(), "refs", String.join(",", state.refs()), "node", statement.node());
+        return Rest.json(
+                200,
+                "balance",
+                state.balance(),
+                "count",
+                state.count(),
+                "refs",
+                String.join(",", state.refs()),
+                "node",
+                statement.node());
     }
 
     /** Lists the calls of a wallet that have failed in all their deliveries. */
@@ -91,7 +101,8 @@ public class WalletResource {
                     .add("ref", String.valueOf(wallets.arguments(letter).getLast()))
                     .add("deliveries", letter.deliveries()));
         }
-        return Response.ok(letters.build().toString(), MediaType.APPLICATION_JSON).build();
+        return Response.ok(letters.build().toString(), MediaType.APPLICATION_JSON)
+                .build();
     }
 
     private EntityRef<Wallet> wallet(String id, @Nullable String key) {

@@ -1,32 +1,33 @@
 package io.muster.example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.muster.testing.process.Answer;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import io.muster.testing.process.Await;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
+import io.muster.testing.process.NodeClient;
+import io.muster.testing.process.NodeProcess;
+import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.proxy.Link;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Function;
-import java.util.concurrent.Future;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.muster.testing.process.NodeClient;
-import io.muster.testing.process.NodeProcess;
-import java.nio.file.Path;
-import io.muster.testing.process.ProcessCluster;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.muster.testing.proxy.Link;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Wallets on three processes: callers repeat their calls with the same key while one fault follows another. */
 @Tag("deep")
@@ -46,13 +47,16 @@ class WalletsIT {
     @Test
     void keepTheirContractUnderFaults() throws Exception {
         try (TestSink sink = new TestSink();
-                ProcessCluster started = ProcessCluster.start(3, directory, ExampleNodes.command(sink.option(), "-Xmx256m"));
+                ProcessCluster started =
+                        ProcessCluster.start(3, directory, ExampleNodes.command(sink.option(), "-Xmx256m"));
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster = started;
             sink.answer(effect -> effect.key().equals("poison") ? 500 : 200);
             cluster.awaitReady();
             checkAnswers();
-            List<Future<List<String>>> sent = WALLETS.stream().map(wallet -> callers.submit(() -> load(wallet))).toList();
+            List<Future<List<String>>> sent = WALLETS.stream()
+                    .map(wallet -> callers.submit(() -> load(wallet)))
+                    .toList();
             try {
                 strike();
             } finally {
@@ -61,9 +65,14 @@ class WalletsIT {
             for (int i = 0; i < WALLETS.size(); i++) {
                 checkWallet(WALLETS.get(i), sent.get(i).get(), sink);
             }
-            Await.until("all transfers arrive", PATIENCE, () -> read("pool").field("balance").equals(Integer.toString(rounds.get())));
-            assertEquals(rounds.get(), Set.of(read("pool").field("refs").split(",")).size());
-            Await.until("the deposit after the poison", PATIENCE, () -> read("p").field("refs").equals("first,later"));
+            Await.until("all transfers arrive", PATIENCE, () -> read("pool")
+                    .field("balance")
+                    .equals(Integer.toString(rounds.get())));
+            assertEquals(
+                    rounds.get(), Set.of(read("pool").field("refs").split(",")).size());
+            Await.until("the deposit after the poison", PATIENCE, () -> read("p")
+                    .field("refs")
+                    .equals("first,later"));
             String dead = read("p/dead-letters").body();
             assertTrue(dead.contains("\"ref\":\"poison\",\"deliveries\":10"), dead);
         }
@@ -74,9 +83,14 @@ class WalletsIT {
         assertEquals(409, post("p/deposits", deposit("other"), "k").code());
         assertEquals(400, post("p/deposits", "{\"cents\":-1,\"ref\":\"x\"}", "").code());
         assertEquals(400, post("p/deposits?delayMs=soon", deposit("x"), "").code());
-        assertEquals(422, post("p/transfers", "{\"to\":\"q\",\"cents\":6,\"ref\":\"t\"}", "t").code());
-        assertEquals(202, post("p/deposits?wait=false", deposit("poison"), "poison").code());
-        assertEquals(202, post("p/deposits?wait=false", deposit("later"), "later").code());
+        assertEquals(
+                422,
+                post("p/transfers", "{\"to\":\"q\",\"cents\":6,\"ref\":\"t\"}", "t")
+                        .code());
+        assertEquals(
+                202, post("p/deposits?wait=false", deposit("poison"), "poison").code());
+        assertEquals(
+                202, post("p/deposits?wait=false", deposit("later"), "later").code());
     }
 
     private void strike() {
@@ -94,7 +108,11 @@ class WalletsIT {
         cluster.awaitReady();
 
         NodeProcess cut = owner();
-        cluster.links().between(List.of(cut.id()), cluster.others(cut).stream().map(NodeProcess::id).toList()).forEach(Link::hold);
+        cluster.links()
+                .between(
+                        List.of(cut.id()),
+                        cluster.others(cut).stream().map(NodeProcess::id).toList())
+                .forEach(Link::hold);
         progress();
         cluster.links().pass();
         cluster.awaitReady();
@@ -125,16 +143,30 @@ class WalletsIT {
         List<String> refs = new ArrayList<>();
         for (int round = 0; loading && round < 200; round++) {
             String name = wallet + round;
-            assertEquals(202, post(wallet + "/deposits?wait=false", deposit(name + "-told"), name + "-told").code());
+            assertEquals(
+                    202,
+                    post(wallet + "/deposits?wait=false", deposit(name + "-told"), name + "-told")
+                            .code());
             assertEquals(200, post(wallet + "/deposits", deposit(name), name).code());
             refs.addAll(List.of(name + "-told", name));
             notBefore.put(name + "-late", System.currentTimeMillis() + DELAY);
-            assertEquals(202, post(wallet + "/deposits?delayMs=" + DELAY, deposit(name + "-late"), name + "-late").code());
-            assertEquals(200, post(wallet + "/transfers", "{\"to\":\"pool\",\"cents\":1,\"ref\":\"" + name + "\"}", name + "-moved").code());
+            assertEquals(
+                    202,
+                    post(wallet + "/deposits?delayMs=" + DELAY, deposit(name + "-late"), name + "-late")
+                            .code());
+            assertEquals(
+                    200,
+                    post(
+                                    wallet + "/transfers",
+                                    "{\"to\":\"pool\",\"cents\":1,\"ref\":\"" + name + "\"}",
+                                    name + "-moved")
+                            .code());
             rounds.incrementAndGet();
             // The load is paced by the delayed deposits, so that no wallet passes the 1,000 references that it keeps.
             if (round % 4 == 3) {
-                Await.until("a delayed deposit", PATIENCE, () -> read(wallet).field("refs").contains(name + "-late"));
+                Await.until("a delayed deposit", PATIENCE, () -> read(wallet)
+                        .field("refs")
+                        .contains(name + "-late"));
             }
         }
         return refs;
@@ -142,15 +174,24 @@ class WalletsIT {
 
     private void checkWallet(String wallet, List<String> prompt, TestSink sink) {
         int made = prompt.size() / 2;
-        Await.until("all deposits of " + wallet, PATIENCE, () -> Integer.parseInt(read(wallet).field("count")) >= 3 * made);
+        Await.until(
+                "all deposits of " + wallet,
+                PATIENCE,
+                () -> Integer.parseInt(read(wallet).field("count")) >= 3 * made);
         Answer state = read(wallet);
         List<String> refs = List.of(state.field("refs").split(","));
         assertEquals(List.of(3 * made, 3 * made), List.of(refs.size(), new HashSet<>(refs).size()));
         assertEquals(prompt, refs.stream().filter(ref -> !ref.endsWith("-late")).toList());
         assertEquals(Integer.toString(14 * made), state.field("balance"));
         List<TestSink.Arrival> effects = sink.of(wallet);
-        assertEquals(Set.copyOf(refs), effects.stream().filter(effect -> effect.status() == 200).map(TestSink.Arrival::key).collect(Collectors.toSet()));
-        effects.forEach(effect -> assertTrue(effect.millis() >= notBefore.getOrDefault(effect.key(), 0L), effect::toString));
+        assertEquals(
+                Set.copyOf(refs),
+                effects.stream()
+                        .filter(effect -> effect.status() == 200)
+                        .map(TestSink.Arrival::key)
+                        .collect(Collectors.toSet()));
+        effects.forEach(
+                effect -> assertTrue(effect.millis() >= notBefore.getOrDefault(effect.key(), 0L), effect::toString));
     }
 
     private Answer post(String path, String body, String key) {
@@ -166,7 +207,8 @@ class WalletsIT {
         Await.until("an answer", PATIENCE, () -> {
             NodeProcess node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
             answer.set(request.apply(node.http().within(Duration.ofMillis(700))));
-            return !Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504).contains(answer.get().code());
+            return !Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504)
+                    .contains(answer.get().code());
         });
         return answer.get();
     }

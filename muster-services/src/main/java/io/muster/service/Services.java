@@ -1,8 +1,5 @@
 package io.muster.service;
 
-import io.muster.service.entity.ClusterEntities;
-import io.muster.service.rpc.EntityModule;
-import io.muster.service.inbox.Inboxes;
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
@@ -11,7 +8,10 @@ import io.muster.ServiceException;
 import io.muster.service.base.ServiceModule;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.data.DataModule;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.inbox.Inboxes;
 import io.muster.service.lock.Locks;
+import io.muster.service.rpc.EntityModule;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.shard.ShardModule;

@@ -1,17 +1,18 @@
 package io.muster.cdi.service;
 
+import io.muster.service.entity.EntityType;
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
-import java.util.concurrent.Callable;
 import java.util.Collections;
-import java.util.concurrent.ConcurrentHashMap;
-import jakarta.enterprise.context.spi.CreationalContext;
-import jakarta.enterprise.context.Dependent;
-import io.muster.service.entity.EntityType;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
 /** Creates the objects of entities as beans, and runs their methods in a request context. */
 final class EntityBeans implements EntityType.Container {
     private final Map<Object, Runnable> disposers = Collections.synchronizedMap(new IdentityHashMap<>());

@@ -1,38 +1,38 @@
 package io.muster.cdi.service;
 
+import io.muster.MusterConfig;
+import io.muster.ServiceException;
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.codec.Codecs;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.OnIdle;
+import io.muster.service.entity.Rpc;
+import io.muster.service.rpc.EntityModel;
+import io.muster.service.shard.ShardLayout;
+import jakarta.enterprise.context.NormalScope;
+import jakarta.inject.Singleton;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
-import io.muster.service.entity.ClusterEntities;
-import io.muster.cdi.ClusterEntity;
-import io.muster.codec.Codecs;
-import io.muster.service.entity.Entities;
-import io.muster.service.rpc.EntityModel;
-import io.muster.service.entity.EntityType;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import io.muster.MusterConfig;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.muster.service.entity.OnIdle;
-import java.lang.reflect.ParameterizedType;
-import io.muster.cdi.Replicated;
-import io.muster.service.entity.Rpc;
-import io.muster.service.Service;
-import io.muster.ServiceException;
-import io.muster.service.Services;
 import java.util.Set;
-import io.muster.service.shard.ShardLayout;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import java.lang.reflect.Type;
-import jakarta.enterprise.context.NormalScope;
-import jakarta.inject.Singleton;
-import io.muster.cdi.extension.model.Problems;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds, checks and registers {@link ClusterEntity} beans. */
 final class EntityBinding implements ServiceBinding {
@@ -45,7 +45,9 @@ final class EntityBinding implements ServiceBinding {
 
     /** Returns the {@code T} of {@code Entities<T>}, or null if it is not a class. */
     static @Nullable Class<?> apiOf(Type type) {
-        return type instanceof ParameterizedType generic && generic.getActualTypeArguments()[0] instanceof Class<?> api ? api : null;
+        return type instanceof ParameterizedType generic && generic.getActualTypeArguments()[0] instanceof Class<?> api
+                ? api
+                : null;
     }
 
     @Override
@@ -55,8 +57,13 @@ final class EntityBinding implements ServiceBinding {
         } else if (site.rawType() == ClusterEntities.class) {
             inspection.enable(Service.ENTITIES);
         } else if (site.rawType().isAnnotationPresent(ClusterEntity.class)) {
-            inspection.problems().error(1648, site.where(), "injects the entity " + site.rawType().getSimpleName()
-                    + " as a plain bean. Inject Entities of its interface instead");
+            inspection
+                    .problems()
+                    .error(
+                            1648,
+                            site.where(),
+                            "injects the entity " + site.rawType().getSimpleName()
+                                    + " as a plain bean. Inject Entities of its interface instead");
         }
     }
 
@@ -92,11 +99,15 @@ final class EntityBinding implements ServiceBinding {
     private void entity(Class<?> bean, ClusterEntity entity, Inspection inspection) {
         Problems problems = inspection.problems();
         String where = bean.getSimpleName();
-        List<Class<?>> members = Stream.concat(Stream.<Class<?>>of(bean), Stream.of(entity.groups())).toList();
+        List<Class<?>> members = Stream.concat(Stream.<Class<?>>of(bean), Stream.of(entity.groups()))
+                .toList();
         for (Class<?> member : members) {
             if (apis(member).isEmpty() || !beans.contains(member)) {
-                problems.error(1641, member.getSimpleName(), "cannot be called as a part of " + where
-                        + ". Make it a bean that implements an interface with @Rpc methods");
+                problems.error(
+                        1641,
+                        member.getSimpleName(),
+                        "cannot be called as a part of " + where
+                                + ". Make it a bean that implements an interface with @Rpc methods");
                 return;
             }
         }
@@ -110,7 +121,10 @@ final class EntityBinding implements ServiceBinding {
             model.sqlMethods().forEach(method -> checkSql(method, members, inspection));
             Found other = types.putIfAbsent(type.name(), new Found(bean, type, model));
             if (other != null) {
-                problems.error(1640, bean.getName(), "has the name '" + type.name() + "' of " + other.bean().getName() + ". Set another name");
+                problems.error(
+                        1640,
+                        bean.getName(),
+                        "has the name '" + type.name() + "' of " + other.bean().getName() + ". Set another name");
             }
         } catch (IllegalArgumentException | ServiceException e) {
             problems.error(1640, where, String.valueOf(e.getMessage()));
@@ -118,13 +132,18 @@ final class EntityBinding implements ServiceBinding {
     }
 
     private static boolean sharesInstances(Class<? extends Annotation> annotation) {
-        return annotation.isAnnotationPresent(NormalScope.class) || annotation == Singleton.class || annotation == Replicated.class;
+        return annotation.isAnnotationPresent(NormalScope.class)
+                || annotation == Singleton.class
+                || annotation == Replicated.class;
     }
 
     private <T> EntityType<T> define(Class<?> bean, Class<T> api, ClusterEntity entity, Inspection inspection) {
         Class<?>[] further = apis(bean).stream().skip(1).toArray(Class<?>[]::new);
         EntityType.Builder<T> builder = EntityType.builder(
-                        entity.name().isEmpty() ? bean.getSimpleName() : entity.name(), api, self -> api.cast(objects.create(bean)), further)
+                        entity.name().isEmpty() ? bean.getSimpleName() : entity.name(),
+                        api,
+                        self -> api.cast(objects.create(bean)),
+                        further)
                 .shardGroup(inspection.expand(entity.shardGroup()))
                 .maxIdle(MusterConfig.duration(inspection.expand(entity.maxIdle())))
                 .mailbox(entity.mailbox())
@@ -155,16 +174,23 @@ final class EntityBinding implements ServiceBinding {
         for (Method method : Inspection.methods(bean)) {
             String where = bean.getSimpleName() + "." + method.getName();
             if (method.isAnnotationPresent(Rpc.class)) {
-                problems.error(1642, where, "has @Rpc, which has no effect in a class. Put it on the method of an interface");
+                problems.error(
+                        1642, where, "has @Rpc, which has no effect in a class. Put it on the method of an interface");
             }
             if (!method.isAnnotationPresent(OnIdle.class)) {
                 continue;
             }
             hooks++;
-            if (!member || hooks > 1 || method.getParameterCount() > 0 || Modifier.isStatic(method.getModifiers())
+            if (!member
+                    || hooks > 1
+                    || method.getParameterCount() > 0
+                    || Modifier.isStatic(method.getModifiers())
                     || (method.getReturnType() != void.class && method.getReturnType() != boolean.class)) {
-                problems.error(1647, where, "cannot be the @OnIdle method. Use one instance method of an entity, without"
-                        + " parameters, that returns boolean or void");
+                problems.error(
+                        1647,
+                        where,
+                        "cannot be the @OnIdle method. Use one instance method of an entity, without"
+                                + " parameters, that returns boolean or void");
             }
         }
     }
@@ -176,9 +202,14 @@ final class EntityBinding implements ServiceBinding {
                 .map(found -> found.type().name())
                 .toList();
         if (offering.size() != 1) {
-            problems.error(1648, site.where(), offering.isEmpty()
-                    ? "injects " + site.type().getTypeName() + ", but no @ClusterEntity implements that interface. Declare one"
-                    : "injects an interface of all of " + offering + ". Inject ClusterEntities and name the type, or use ref(id).as(...)");
+            problems.error(
+                    1648,
+                    site.where(),
+                    offering.isEmpty()
+                            ? "injects " + site.type().getTypeName()
+                                    + ", but no @ClusterEntity implements that interface. Declare one"
+                            : "injects an interface of all of " + offering
+                                    + ". Inject ClusterEntities and name the type, or use ref(id).as(...)");
         }
     }
 

@@ -1,19 +1,20 @@
 package io.muster.cdi.service;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import io.muster.service.entity.ClusterEntities;
-import io.muster.service.rpc.CurrentEntity;
-import jakarta.enterprise.context.Dependent;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import jakarta.enterprise.inject.Produces;
-import io.muster.service.sharding.Sharding;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.rpc.CurrentEntity;
+import io.muster.service.sharding.Sharding;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.spi.InjectionPoint;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** Produces the beans for entities. They can be injected before the node has started. */
 @Dependent
 public class EntityProducers {
@@ -42,7 +43,8 @@ public class EntityProducers {
     @Dependent
     @SuppressWarnings("unchecked") // the class is the injection point's type argument
     static <T> Entities<T> entities(InjectionPoint point, ServiceRuntime runtime) {
-        Class<T> api = (Class<T>) Objects.requireNonNull(EntityBinding.apiOf(point.getType()), "Entities needs an interface as its type argument");
+        Class<T> api = (Class<T>) Objects.requireNonNull(
+                EntityBinding.apiOf(point.getType()), "Entities needs an interface as its type argument");
         return new Deferred<>(runtime, api);
     }
 

@@ -18,14 +18,16 @@ class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
     /** Report forms: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
     private static final Pattern REPORT = Pattern.compile(
-            "(error|warning)\\(\\s*(?:\\w+ \\? (1\\d{3}) : )?(1\\d{3}),|-> (1\\d{3});|\"MUSTER-(1\\d{3}) ");
+            "(error|warning)\\(\\s*(?:\\w+ \\? (1\\d{3}) : )?(1\\d{3}),|-> (1\\d{3});|\"MUSTER-(1\\d{3}) "
+                    + "|SqlBinding\\.check\\(\\w+, \\w+, (1\\d{3}),");
 
     @Test
     void pageListsWhatSourcesReport() throws IOException {
         Set<String> reported = new TreeSet<>();
         Set<String> warned = new TreeSet<>();
         Path sources = Checkout.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi");
-        try (Stream<Path> files = Files.walk(sources)) {
+        Path services = Checkout.ROOT.resolve("muster-services/src/main/java");
+        try (Stream<Path> files = Stream.concat(Files.walk(sources), Files.walk(services))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String code = Files.readString(file);
                 REPORT.matcher(code).results().forEach(found -> {

@@ -1,23 +1,31 @@
 package io.muster.cdi.service;
 
-import jakarta.enterprise.context.ApplicationScoped;
-import java.util.concurrent.atomic.AtomicInteger;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.cdi.ClusterEntity;
-import java.time.Duration;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
-import jakarta.inject.Inject;
-import java.util.List;
-import io.muster.testing.MusterTest;
-import jakarta.enterprise.context.RequestScoped;
 import io.muster.service.entity.Rpc;
+import io.muster.testing.MusterTest;
 import io.muster.testing.Sim;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import jakarta.annotation.PreDestroy;
-@MusterTest(beans = {EntityBindingTest.AccountEntity.class, EntityBindingTest.AuditTrail.class, EntityBindingTest.Teller.class, EntityBindingTest.Visit.class},
+
+@MusterTest(
+        beans = {
+            EntityBindingTest.AccountEntity.class,
+            EntityBindingTest.AuditTrail.class,
+            EntityBindingTest.Teller.class,
+            EntityBindingTest.Visit.class
+        },
         config = "muster.shards=2")
 class EntityBindingTest {
     interface Account {
@@ -99,11 +107,19 @@ class EntityBindingTest {
     void anEntityKeepsItsStateThroughEvictionAndRestart(Sim sim) {
         EntityRef<Account> account = sim.bean("n1", Teller.class).account();
         assertEquals(500, account.key("pay-9").client().deposit(500));
-        assertEquals(500, sim.bean("n2", Teller.class).account().key("pay-9").client().deposit(500));
-        assertEquals(List.of("opened 42"), account.as(Audited.class).call(Audited::trail).toList());
+        assertEquals(
+                500,
+                sim.bean("n2", Teller.class).account().key("pay-9").client().deposit(500));
+        assertEquals(
+                List.of("opened 42"),
+                account.as(Audited.class).call(Audited::trail).toList());
         account.after(Duration.ofDays(1)).tell(entity -> entity.deposit(1));
         sim.advance(Duration.ofSeconds(4));
-        assertEquals(1, sim.nodes().stream().mapToInt(id -> sim.bean(id, Teller.class).closed().get()).sum());
+        assertEquals(
+                1,
+                sim.nodes().stream()
+                        .mapToInt(id -> sim.bean(id, Teller.class).closed().get())
+                        .sum());
 
         sim.restartAll();
         sim.jump(Duration.ofDays(1));

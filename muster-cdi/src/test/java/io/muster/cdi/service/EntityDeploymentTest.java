@@ -1,18 +1,19 @@
 package io.muster.cdi.service;
 
-import jakarta.enterprise.context.ApplicationScoped;
-import io.muster.cdi.ClusterEntity;
-import io.muster.cdi.Container;
-import jakarta.enterprise.context.Dependent;
-import io.muster.service.entity.Entities;
-import jakarta.inject.Inject;
-import java.util.List;
-import io.muster.service.entity.OnIdle;
-import io.muster.service.entity.Rpc;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Container;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.OnIdle;
+import io.muster.service.entity.Rpc;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class EntityDeploymentTest {
     interface Wrong {
@@ -79,8 +80,10 @@ class EntityDeploymentTest {
 
     @Test
     void reportsAllMistakesWithTheirPlaces() {
-        String message = assertThrows(RuntimeException.class,
-                () -> Container.of(WrongEntity.class, Mute.class, Shared.class, Homeless.class, Client.class)).getMessage();
+        String message = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.of(WrongEntity.class, Mute.class, Shared.class, Homeless.class, Client.class))
+                .getMessage();
         for (String expected : List.of(
                 "1640 Shared: mailbox = 0",
                 "there is no shard group 'gpu'",

@@ -1,8 +1,9 @@
 package io.muster.service.entity;
 
-import java.util.List;
 import io.muster.DeploymentRejectedException;
 import io.muster.ServiceException;
+import java.util.List;
+
 /** The entity types of this node, and the stored messages of all types. This interface is thread-safe. */
 public interface ClusterEntities {
     /**

@@ -15,7 +15,11 @@ public class DeadLetterException extends ServiceException {
      * @param failure its last failure
      */
     public DeadLetterException(String messageId, String failure) {
-        super("MUSTER-0855", Reason.MISUSE, "message " + messageId + " is a dead letter after " + failure + ": remove the cause, then requeue or drop it");
+        super(
+                "MUSTER-0855",
+                Reason.MISUSE,
+                "message " + messageId + " is a dead letter after " + failure
+                        + ": remove the cause, then requeue or drop it");
         this.messageId = messageId;
     }
 

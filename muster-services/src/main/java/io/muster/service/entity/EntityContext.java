@@ -1,7 +1,8 @@
 package io.muster.service.entity;
 
-import java.util.Optional;
 import java.sql.Connection;
+import java.util.Optional;
+
 /** The entity whose method runs on the current thread. All methods throw {@link IllegalStateException} elsewhere. */
 public interface EntityContext {
     /** {@return the name of the entity's type} */

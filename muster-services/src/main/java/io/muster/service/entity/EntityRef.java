@@ -1,10 +1,11 @@
 package io.muster.service.entity;
 
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import io.muster.IdempotencyConflictException;
-import io.muster.MusterException;
+
 /**
  * An immutable reference to one entity, with the options of a call.
  *

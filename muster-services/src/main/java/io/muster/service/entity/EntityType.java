@@ -1,11 +1,11 @@
 package io.muster.service.entity;
 
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.List;
 import io.muster.service.base.Names;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -72,13 +72,16 @@ public final class EntityType<T> {
      * @param further other interfaces with {@link Rpc} methods that the instance implements
      * @return the builder
      */
-    public static <T> Builder<T> builder(String name, Class<T> api, Function<EntityContext, ? extends T> factory, Class<?>... further) {
+    public static <T> Builder<T> builder(
+            String name, Class<T> api, Function<EntityContext, ? extends T> factory, Class<?>... further) {
         if (!name.matches("[\\p{L}\\p{N}._-]{1,100}")) {
-            throw new IllegalArgumentException("'" + Names.shown(name, 40) + "' is not a name for an entity type: use 1 to 100 letters,"
-                    + " digits, dots, hyphens and underscores");
+            throw new IllegalArgumentException(
+                    "'" + Names.shown(name, 40) + "' is not a name for an entity type: use 1 to 100 letters,"
+                            + " digits, dots, hyphens and underscores");
         }
         Builder<T> builder = new Builder<>(name, api);
-        builder.components.add(new Component(Stream.concat(Stream.<Class<?>>of(api), Stream.of(further)).toList(), factory));
+        builder.components.add(new Component(
+                Stream.concat(Stream.<Class<?>>of(api), Stream.of(further)).toList(), factory));
         return builder;
     }
 
@@ -238,8 +241,13 @@ public final class EntityType<T> {
 
         /** {@return the definition} */
         public EntityType<T> build() {
-            Builder<T> copy = new Builder<>(name, api).shardGroup(shardGroup).maxIdle(maxIdle).mailbox(mailbox)
-                    .concurrency(concurrency).maxDeliveries(maxDeliveries).container(container);
+            Builder<T> copy = new Builder<>(name, api)
+                    .shardGroup(shardGroup)
+                    .maxIdle(maxIdle)
+                    .mailbox(mailbox)
+                    .concurrency(concurrency)
+                    .maxDeliveries(maxDeliveries)
+                    .container(container);
             copy.components.addAll(components);
             return new EntityType<>(copy);
         }

@@ -1,8 +1,8 @@
 package io.muster.service.entity;
 
+import io.muster.ServiceException;
 import java.time.Duration;
 import java.util.Optional;
-import io.muster.ServiceException;
 
 /** Thrown when an entity has too many best-effort calls. The call has not run, and a retry can succeed. */
 public class MailboxFullException extends ServiceException {
@@ -14,7 +14,10 @@ public class MailboxFullException extends ServiceException {
      * @param entity the entity's type and id
      */
     public MailboxFullException(String entity) {
-        super("MUSTER-0854", Reason.UNAVAILABLE, "the mailbox of " + entity + " is full: try again later, raise its size, or make the method persisted");
+        super(
+                "MUSTER-0854",
+                Reason.UNAVAILABLE,
+                "the mailbox of " + entity + " is full: try again later, raise its size, or make the method persisted");
     }
 
     @Override

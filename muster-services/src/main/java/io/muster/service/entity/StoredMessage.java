@@ -16,7 +16,15 @@ import java.time.Instant;
  * @param failure the last failure, or the empty string
  */
 public record StoredMessage(
-        String messageId, String type, String entityId, String method, String arguments, State state, Instant since, int deliveries, String failure) {
+        String messageId,
+        String type,
+        String entityId,
+        String method,
+        String arguments,
+        State state,
+        Instant since,
+        int deliveries,
+        String failure) {
     /** The state of a stored message. */
     public enum State {
         /** It waits for its time. */

@@ -21,7 +21,12 @@ public sealed interface InboxCommand {
     record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {}
 
     /** Ends a message with its reply, the new state (null for the same, empty for none), and its tells. */
-    record Done(String id, Replies.Kind kind, Bytes reply, @Nullable Bytes state, List<Enqueue> tells) implements InboxCommand {}
+    record Done(
+            String id,
+            Replies.Kind kind,
+            Bytes reply,
+            @Nullable Bytes state,
+            List<Enqueue> tells) implements InboxCommand {}
 
     /** Counts a failed delivery. A negative back-off makes the message a dead letter. */
     record Failed(String id, String failure, long backoff) implements InboxCommand {}

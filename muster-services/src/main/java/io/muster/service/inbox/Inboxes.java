@@ -1,32 +1,34 @@
 package io.muster.service.inbox;
 
 import io.muster.service.base.Bytes;
-import java.util.Collections;
-import java.util.function.Consumer;
 import io.muster.service.base.Counter;
-import java.time.Duration;
-import java.util.EnumMap;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.muster.service.base.Table;
+import io.muster.service.base.Timers;
+import io.muster.service.entity.StoredMessage;
 import io.muster.service.shard.PartContext;
 import io.muster.service.shard.PartLogic;
 import io.muster.service.shard.PartTables;
-import java.util.function.Predicate;
-import java.util.Set;
 import io.muster.service.shard.ShardPart;
-import io.muster.service.entity.StoredMessage;
-import io.muster.service.base.Table;
-import io.muster.service.base.Timers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.NavigableSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** The replicated messages and saved states of the entities in one shard. */
 public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     /** The declaration of entities as a part of the shards. */
-    public static final ShardPart<Inboxes, InboxCommand, Receipt> PART = ShardPart.of("entity", InboxCommand.class, Receipt.class, Inboxes::new);
+    public static final ShardPart<Inboxes, InboxCommand, Receipt> PART =
+            ShardPart.of("entity", InboxCommand.class, Receipt.class, Inboxes::new);
 
     /** The estimated bytes of a message beside its arguments, with its index entries and its timer. */
     public static final int MESSAGE_BYTES = 600;
@@ -59,16 +61,30 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
      * @param failure the last failure
      */
     public record Message(
-            String id, InboxCommand.Call call, StoredMessage.State state, long position, long token, long since, int failures, String failure) {
+            String id,
+            InboxCommand.Call call,
+            StoredMessage.State state,
+            long position,
+            long token,
+            long since,
+            int failures,
+            String failure) {
         boolean inInbox() {
             return state == StoredMessage.State.QUEUED || state == StoredMessage.State.RETRYING;
         }
     }
 
     private Inboxes(PartTables tables) {
-        messages = tables.table("messages", String.class, Message.class,
-                (id, message) -> MESSAGE_BYTES + message.call().to().weight() + message.call().arguments().size() + message.failure().length());
-        states = tables.table("states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
+        messages = tables.table(
+                "messages",
+                String.class,
+                Message.class,
+                (id, message) -> MESSAGE_BYTES
+                        + message.call().to().weight()
+                        + message.call().arguments().size()
+                        + message.failure().length());
+        states = tables.table(
+                "states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
         replies = new Replies(tables);
@@ -88,7 +104,8 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         if (after != null) {
             byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(id);
             if (after.inInbox()) {
-                inboxes.computeIfAbsent(after.call().to(), address -> new TreeMap<>()).put(after.position(), id);
+                inboxes.computeIfAbsent(after.call().to(), address -> new TreeMap<>())
+                        .put(after.position(), id);
             }
         }
     }
@@ -103,18 +120,21 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return switch (command) {
             case InboxCommand.Enqueue enqueue -> enqueue(enqueue, context);
             case InboxCommand.Done done -> change(done.id(), Message::inInbox, message -> done(message, done, context));
-            case InboxCommand.Failed failed -> change(failed.id(), Message::inInbox, message -> fail(message, failed, context));
-            case InboxCommand.Requeue requeue -> change(requeue.id(), message -> message.state() == StoredMessage.State.DEAD, message -> {
-                due.cancel(message.id());
-                queue(message.id(), message.call(), nextPosition(context), 0, message.failure(), context);
-            });
-            case InboxCommand.Drop drop -> change(
-                    drop.id(),
-                    message -> !drop.onlyIfDelayed() || message.state() == StoredMessage.State.DELAYED,
-                    message -> {
-                        remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
-                        context.wakeWorker(message.call().to());
-                    });
+            case InboxCommand.Failed failed ->
+                change(failed.id(), Message::inInbox, message -> fail(message, failed, context));
+            case InboxCommand.Requeue requeue ->
+                change(requeue.id(), message -> message.state() == StoredMessage.State.DEAD, message -> {
+                    due.cancel(message.id());
+                    queue(message.id(), message.call(), nextPosition(context), 0, message.failure(), context);
+                });
+            case InboxCommand.Drop drop ->
+                change(
+                        drop.id(),
+                        message -> !drop.onlyIfDelayed() || message.state() == StoredMessage.State.DELAYED,
+                        message -> {
+                            remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
+                            context.wakeWorker(message.call().to());
+                        });
         };
     }
 
@@ -152,8 +172,24 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return new Receipt(id, position);
     }
 
-    private void queue(String id, InboxCommand.Call call, long position, int failures, String failure, PartContext<InboxCommand> context) {
-        messages.put(id, new Message(id, call, StoredMessage.State.QUEUED, position, context.token(), now(context), failures, failure));
+    private void queue(
+            String id,
+            InboxCommand.Call call,
+            long position,
+            int failures,
+            String failure,
+            PartContext<InboxCommand> context) {
+        messages.put(
+                id,
+                new Message(
+                        id,
+                        call,
+                        StoredMessage.State.QUEUED,
+                        position,
+                        context.token(),
+                        now(context),
+                        failures,
+                        failure));
         context.wakeWorker(call.to());
     }
 
@@ -181,8 +217,17 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     private void fail(Message message, InboxCommand.Failed failed, PartContext<InboxCommand> context) {
         boolean dead = failed.backoff() < 0;
         StoredMessage.State state = dead ? StoredMessage.State.DEAD : StoredMessage.State.RETRYING;
-        messages.put(message.id(), new Message(
-                message.id(), message.call(), state, message.position(), 0, now(context), message.failures() + 1, failed.failure()));
+        messages.put(
+                message.id(),
+                new Message(
+                        message.id(),
+                        message.call(),
+                        state,
+                        message.position(),
+                        0,
+                        now(context),
+                        message.failures() + 1,
+                        failed.failure()));
         due.set(message.id(), context.entry().time().plus(dead ? DEAD_KEPT : Duration.ofMillis(failed.backoff())));
         context.settled(message.id());
         if (dead) {
@@ -251,6 +296,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** Returns the matching messages in a state that follow an id. */
     public List<Message> list(StoredMessage.State state, String after, Predicate<Message> filter, int limit) {
-        return ids(state).tailSet(after, false).stream().map(messages::require).filter(filter).limit(limit).toList();
+        return ids(state).tailSet(after, false).stream()
+                .map(messages::require)
+                .filter(filter)
+                .limit(limit)
+                .toList();
     }
 }

@@ -1,9 +1,9 @@
 package io.muster.service.inbox;
 
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import io.muster.service.shard.ShardId;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The ids of messages. An id starts with its shard, as in {@code default.3:1841}. */
 public final class MessageIds {
@@ -27,6 +27,8 @@ public final class MessageIds {
     /** Returns the shard that a text names, if it has the form of an id. */
     public static Optional<ShardId> shard(String id) {
         Matcher parsed = ID.matcher(id);
-        return parsed.matches() ? Optional.of(new ShardId(parsed.group(1), Integer.parseInt(parsed.group(2)))) : Optional.empty();
+        return parsed.matches()
+                ? Optional.of(new ShardId(parsed.group(1), Integer.parseInt(parsed.group(2))))
+                : Optional.empty();
     }
 }

@@ -1,13 +1,13 @@
 package io.muster.service.inbox;
 
 import io.muster.service.base.Bytes;
-import java.time.Instant;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.muster.service.shard.PartTables;
 import io.muster.service.base.Table;
 import io.muster.service.base.Timers;
+import io.muster.service.shard.PartTables;
+import java.time.Instant;
+import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The replicated replies to persisted calls. One timer sweeps them all, so that a reply costs no entry of its own. */
 public final class Replies {
@@ -44,7 +44,11 @@ public final class Replies {
     }
 
     Replies(PartTables tables) {
-        rows = tables.table("replies", String.class, Reply.class, (id, reply) -> 250L + reply.body().size());
+        rows = tables.table(
+                "replies",
+                String.class,
+                Reply.class,
+                (id, reply) -> 250L + reply.body().size());
         sweep = tables.timers("sweep", String.class);
         rows.index((id, before, after) -> {
             if (before != null) {
@@ -56,7 +60,8 @@ public final class Replies {
         });
     }
 
-    @Nullable Reply find(String id) {
+    @Nullable
+    Reply find(String id) {
         return rows.find(id);
     }
 

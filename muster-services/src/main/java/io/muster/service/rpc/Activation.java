@@ -1,22 +1,23 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.ArrayDeque;
 import io.muster.service.base.Bytes;
 import io.muster.service.base.Driver;
 import io.muster.service.entity.EntityType;
-import java.util.HashSet;
-import java.lang.reflect.InvocationTargetException;
+import io.muster.service.entity.OnIdle;
+import io.muster.service.inbox.Address;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import io.muster.service.entity.OnIdle;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-/** One entity in memory: its objects and its mailbox. The fields without a modifier are guarded by the worker's lock. */
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One entity in memory: its objects and its mailbox. The worker's lock guards the package-private fields. */
 final class Activation {
     final ArrayDeque<Job> mailbox = new ArrayDeque<>();
     final Set<String> delivering = new HashSet<>();
@@ -61,16 +62,20 @@ final class Activation {
         return threads == 0 && mailbox.isEmpty() && openStreams == 0;
     }
 
-    @Nullable Object invoke(RpcMethod method, Bytes arguments) throws Exception {
-        return invoke(method.method(), object(method.component()), method.arguments().decode(arguments.array()));
+    @Nullable
+    Object invoke(RpcMethod method, Bytes arguments) throws Exception {
+        return invoke(
+                method.method(), object(method.component()), method.arguments().decode(arguments.array()));
     }
 
-    private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments) throws Exception {
+    private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments)
+            throws Exception {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             // The simulator's crash is an Error that must pass; any other counts as a failure of the call.
-            if (e.getCause() instanceof Error error && error.getClass().getName().startsWith("io.muster.testing.")) {
+            if (e.getCause() instanceof Error error
+                    && error.getClass().getName().startsWith("io.muster.testing.")) {
                 throw error;
             }
             throw e.getCause() instanceof Exception failure ? failure : e;
@@ -83,7 +88,9 @@ final class Activation {
         if (known != null) {
             return known;
         }
-        Object made = Objects.requireNonNull(type().components().get(component).factory().apply(CurrentEntity.CONTEXT), "the factory of an entity returned null");
+        Object made = Objects.requireNonNull(
+                type().components().get(component).factory().apply(CurrentEntity.CONTEXT),
+                "the factory of an entity returned null");
         Object other = objects.compareAndExchange(component, null, made);
         if (other != null) {
             dispose(made);
@@ -96,7 +103,9 @@ final class Activation {
         boolean may = true;
         for (int i = 0; i < objects.length(); i++) {
             Object object = objects.get(i);
-            Method hook = object == null ? null : IdleHooks.INSTANCE.get(object.getClass()).orElse(null);
+            Method hook = object == null
+                    ? null
+                    : IdleHooks.INSTANCE.get(object.getClass()).orElse(null);
             if (object != null && hook != null) {
                 may &= !Objects.equals(invoke(hook, object, new Object[0]), false);
             }

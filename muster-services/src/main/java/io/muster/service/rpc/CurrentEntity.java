@@ -1,11 +1,12 @@
 package io.muster.service.rpc;
 
 import io.muster.service.base.Bytes;
+import io.muster.service.entity.EntityContext;
 import io.muster.service.inbox.Inboxes;
+import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
-import io.muster.service.entity.EntityContext;
-import java.sql.Connection;
+
 /** The {@link EntityContext} of whichever entity runs on the calling thread. */
 public final class CurrentEntity implements EntityContext {
     /** The only instance. */
@@ -16,7 +17,8 @@ public final class CurrentEntity implements EntityContext {
     private static Turn turn() {
         Turn turn = Turn.current();
         if (turn == null) {
-            throw new IllegalStateException("no entity runs on this thread: use EntityContext only inside an @Rpc or @OnIdle method");
+            throw new IllegalStateException(
+                    "no entity runs on this thread: use EntityContext only inside an @Rpc or @OnIdle method");
         }
         return turn;
     }

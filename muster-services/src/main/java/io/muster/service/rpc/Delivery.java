@@ -1,21 +1,21 @@
 package io.muster.service.rpc;
 
-import io.muster.service.base.Bytes;
 import io.muster.CommandRejectedException;
+import io.muster.MusterConfig;
+import io.muster.codec.TypeCodec;
+import io.muster.service.base.Bytes;
 import io.muster.service.base.Driver;
+import io.muster.service.base.Names;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import io.muster.MusterConfig;
-import io.muster.service.base.Names;
-import java.util.Objects;
-import java.util.Optional;
 import io.muster.service.inbox.Replies;
 import io.muster.service.shard.ShardLeader;
 import io.muster.service.sql.SqlSteps;
-import io.muster.codec.TypeCodec;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 
 /** One delivery of a persisted call, up to the entry that records its outcome. */
 final class Delivery implements Activation.Job {
@@ -46,9 +46,11 @@ final class Delivery implements Activation.Job {
 
     @Override
     public void run() throws InterruptedException {
-        Optional<ShardLeader.Permit> admitted = message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
+        Optional<ShardLeader.Permit> admitted =
+                message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
         if (admitted.isEmpty()) {
-            record(new InboxCommand.Failed(message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended", -1));
+            record(new InboxCommand.Failed(
+                    message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended", -1));
             return;
         }
         InboxCommand outcome;
@@ -84,7 +86,8 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand.Done invoke(Turn turn) throws Exception {
-        return turn.done(method.encodeResult(entity.invoke(method, message.call().arguments())));
+        return turn.done(
+                method.encodeResult(entity.invoke(method, message.call().arguments())));
     }
 
     private InboxCommand plain() throws InterruptedException {
@@ -96,7 +99,10 @@ final class Delivery implements Activation.Job {
     private InboxCommand withSql() throws InterruptedException {
         TypeCodec<InboxCommand> codec = Inboxes.PART.commands();
         SqlSteps.Step step = new SqlSteps.Step(
-                leader.shard().name(), leader.token(), SQL_PREFIX + message.id(), MusterConfig.duration(method.rpc().sqlTimeout()));
+                leader.shard().name(),
+                leader.token(),
+                SQL_PREFIX + message.id(),
+                MusterConfig.duration(method.rpc().sqlTimeout()));
         while (true) {
             Turn turn = newTurn();
             SqlSteps.Result result = worker.sql().run(step, connection -> {
@@ -120,18 +126,28 @@ final class Delivery implements Activation.Job {
         }
         return method.declares(thrown)
                 ? new InboxCommand.Done(message.id(), Replies.Kind.THREW, method.encodeFailure(thrown), null, List.of())
-                : failed(thrown instanceof InvocationTargetException && thrown.getCause() != null ? thrown.getCause() : thrown);
+                : failed(
+                        thrown instanceof InvocationTargetException && thrown.getCause() != null
+                                ? thrown.getCause()
+                                : thrown);
     }
 
     private InboxCommand failed(Throwable thrown) {
         int delivery = message.failures() + 1;
-        Driver.LOG.log(delivery == 1 ? Level.WARNING : Level.DEBUG, "MUSTER-0860 delivery " + delivery + " of " + this + " failed", thrown);
+        Driver.LOG.log(
+                delivery == 1 ? Level.WARNING : Level.DEBUG,
+                "MUSTER-0860 delivery " + delivery + " of " + this + " failed",
+                thrown);
         if (entity.type().concurrency() == 1) {
             // The failure may have left the fields half changed.
             entity.reset();
         }
-        long backoff = (long) Math.min(BACKOFF_MAX_MILLIS, BACKOFF_FIRST_MILLIS * Math.pow(BACKOFF_FACTOR, message.failures()));
-        return new InboxCommand.Failed(message.id(), Names.shown(thrown.toString(), 500), delivery >= entity.type().maxDeliveries() ? -1 : backoff);
+        long backoff = (long)
+                Math.min(BACKOFF_MAX_MILLIS, BACKOFF_FIRST_MILLIS * Math.pow(BACKOFF_FACTOR, message.failures()));
+        return new InboxCommand.Failed(
+                message.id(),
+                Names.shown(thrown.toString(), 500),
+                delivery >= entity.type().maxDeliveries() ? -1 : backoff);
     }
 
     @Override

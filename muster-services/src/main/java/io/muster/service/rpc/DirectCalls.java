@@ -1,26 +1,26 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import io.muster.service.base.Bytes;
-import java.util.concurrent.Callable;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import io.muster.service.base.Driver;
-import java.time.Duration;
 import io.muster.Host;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Driver;
+import io.muster.service.base.Waits;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
-import java.util.Iterator;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import io.muster.service.base.Waits;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the best-effort calls and the streams of one shard. */
 final class DirectCalls {
@@ -33,10 +33,12 @@ final class DirectCalls {
     private final EntityWorker worker;
     /** Guarded by the worker's lock. A stream is absent while a page of it is produced. */
     private final Map<Long, OpenStream> streams = new LinkedHashMap<>();
+
     private final AtomicLong lastStream = new AtomicLong();
     private boolean ended;
 
-    private record OpenStream(Activation entity, RpcMethod method, Stream<?> source, Iterator<?> elements, long usedAt) {}
+    private record OpenStream(
+            Activation entity, RpcMethod method, Stream<?> source, Iterator<?> elements, long usedAt) {}
 
     DirectCalls(EntityWorker worker) {
         this.worker = worker;
@@ -70,17 +72,22 @@ final class DirectCalls {
         worker.change(() -> {
             Activation entity = worker.leader().accepting() ? worker.activate(call.to(), model) : null;
             if (entity == null || (method.streams() && streams.size() >= STREAMS_MAX)) {
-                response.complete(new DirectResponse.Refused("its node is handing it over, or has too many entities or streams"));
-            } else if (entity.mailbox.size() + entity.bestEffortRunning >= entity.type().mailbox()) {
+                response.complete(
+                        new DirectResponse.Refused("its node is handing it over, or has too many entities or streams"));
+            } else if (entity.mailbox.size() + entity.bestEffortRunning
+                    >= entity.type().mailbox()) {
                 worker.count(entity, "mailbox_full");
                 response.complete(new DirectResponse.MailboxFull());
             } else {
                 if (request.tell()) {
                     response.complete(new DirectResponse.Returned(Bytes.EMPTY));
                 }
-                post(entity, response, () -> request.tell() || Waits.left(host(), deadline).isPositive()
-                        ? run(entity, method, call.callers(), () -> begin(entity, method, request))
-                        : new DirectResponse.Refused("it is busy"));
+                post(
+                        entity,
+                        response,
+                        () -> request.tell() || Waits.left(host(), deadline).isPositive()
+                                ? run(entity, method, call.callers(), () -> begin(entity, method, request))
+                                : new DirectResponse.Refused("it is busy"));
             }
         });
     }
@@ -105,7 +112,8 @@ final class DirectCalls {
         worker.dispatch(entity);
     }
 
-    private DirectResponse run(Activation entity, RpcMethod method, List<Address> callers, Callable<DirectResponse> code) {
+    private DirectResponse run(
+            Activation entity, RpcMethod method, List<Address> callers, Callable<DirectResponse> code) {
         Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, callers).attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
@@ -116,7 +124,8 @@ final class DirectCalls {
             return new DirectResponse.Interrupted();
         }
         if (!method.declares(failure)) {
-            Driver.LOG.log(Level.WARNING, "MUSTER-0860 " + method.name() + " of " + entity.address() + " failed", failure);
+            Driver.LOG.log(
+                    Level.WARNING, "MUSTER-0860 " + method.name() + " of " + entity.address() + " failed", failure);
         }
         return new DirectResponse.Threw(method.encodeFailure(failure));
     }
@@ -144,7 +153,8 @@ final class DirectCalls {
                 page.add(stream.method().encodeResult(stream.elements().next()));
                 bytes += page.getLast().size();
             }
-            OpenStream used = new OpenStream(stream.entity(), stream.method(), stream.source(), stream.elements(), host().nanoTime());
+            OpenStream used = new OpenStream(
+                    stream.entity(), stream.method(), stream.source(), stream.elements(), host().nanoTime());
             kept = worker.locked(() -> !ended && streams.put(number, used) == null);
             return new DirectResponse.Page(worker.leader().token(), number, page);
         } finally {
@@ -156,7 +166,8 @@ final class DirectCalls {
 
     private void pull(DirectRequest.Pull request, CompletableFuture<DirectResponse> response) {
         worker.change(() -> {
-            OpenStream waiting = request.token() == worker.leader().token() && !ended ? streams.get(request.stream()) : null;
+            OpenStream waiting =
+                    request.token() == worker.leader().token() && !ended ? streams.get(request.stream()) : null;
             if (waiting == null) {
                 response.complete(MOVED);
                 return;
@@ -178,7 +189,8 @@ final class DirectCalls {
         try {
             stream.source().close();
         } catch (RuntimeException e) {
-            Driver.LOG.log(Level.WARNING, "a stream of " + stream.entity().address() + " failed while it was closed", e);
+            Driver.LOG.log(
+                    Level.WARNING, "a stream of " + stream.entity().address() + " failed while it was closed", e);
         }
     }
 
@@ -189,7 +201,9 @@ final class DirectCalls {
                         .map(Map.Entry::getKey)
                         .toList())
                 .forEach(number -> pull(
-                        new DirectRequest.Pull(worker.leader().shard(), worker.leader().token(), number, true), new CompletableFuture<>()));
+                        new DirectRequest.Pull(
+                                worker.leader().shard(), worker.leader().token(), number, true),
+                        new CompletableFuture<>()));
     }
 
     void closeAllStreams() {

@@ -1,29 +1,30 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.concurrent.CompletableFuture;
-import io.muster.service.base.Driver;
-import java.time.Duration;
 import io.muster.Host;
-import io.muster.service.inbox.InboxCommand;
-import io.muster.service.inbox.Inboxes;
-import java.util.Iterator;
-import java.util.List;
-import io.muster.service.entity.MailboxFullException;
-import java.util.NoSuchElementException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.muster.Outcome;
-import io.muster.service.shard.PartClient;
 import io.muster.RequestException;
 import io.muster.ServiceException;
-import io.muster.service.shard.ShardId;
-import java.util.stream.Stream;
+import io.muster.service.base.Driver;
 import io.muster.service.base.Waits;
-import java.util.stream.StreamSupport;
-import java.util.Spliterators;
-import java.util.Spliterator;
+import io.muster.service.entity.MailboxFullException;
+import io.muster.service.inbox.Address;
+import io.muster.service.inbox.InboxCommand;
+import io.muster.service.inbox.Inboxes;
+import io.muster.service.shard.PartClient;
+import io.muster.service.shard.ShardId;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
 /** Sends best-effort calls to the leaders of shards. A call is sent again only if it certainly has not run. */
 final class DirectClient {
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
@@ -36,7 +37,9 @@ final class DirectClient {
         this.host = shards.node().host();
     }
 
-    @Nullable Object call(ShardId shard, InboxCommand.Call call, RpcMethod method, boolean tell, Duration timeout) throws Throwable {
+    @Nullable
+    Object call(ShardId shard, InboxCommand.Call call, RpcMethod method, boolean tell, Duration timeout)
+            throws Throwable {
         long deadline = Waits.deadline(host, timeout);
         shards.verify(shard.group());
         while (true) {
@@ -51,11 +54,17 @@ final class DirectClient {
                         : result(response, new Target(Objects.requireNonNull(node), shard, call.to(), method, timeout));
             }
             if (Waits.left(host, deadline).compareTo(RETRY_AFTER) <= 0) {
-                throw new ServiceException("MUSTER-0858", ServiceException.Reason.UNAVAILABLE,
-                        call.to() + " was not called within " + timeout + ", because " + refused.reason() + ": try again");
+                throw new ServiceException(
+                        "MUSTER-0858",
+                        ServiceException.Reason.UNAVAILABLE,
+                        call.to() + " was not called within " + timeout + ", because " + refused.reason()
+                                + ": try again");
             }
             if (!pause()) {
-                throw new ServiceException("MUSTER-0858", ServiceException.Reason.UNAVAILABLE, call.to() + " was not called, because the caller was interrupted");
+                throw new ServiceException(
+                        "MUSTER-0858",
+                        ServiceException.Reason.UNAVAILABLE,
+                        call.to() + " was not called, because the caller was interrupted");
             }
         }
     }
@@ -77,20 +86,27 @@ final class DirectClient {
             case DirectResponse.Returned returned -> target.method().decodeResult(returned.value());
             case DirectResponse.Page page -> new Pages(target, page).stream();
             case DirectResponse.Threw threw -> throw target.method().decodeFailure(threw.failure());
-            case DirectResponse.MailboxFull full -> throw new MailboxFullException(target.address().toString());
+            case DirectResponse.MailboxFull full ->
+                throw new MailboxFullException(target.address().toString());
             case DirectResponse.NotKnown unknown ->
-                throw EntityRegistry.unknown(target.node(), "the method '" + target.method().name() + "' of '" + target.address().type() + "'");
+                throw EntityRegistry.unknown(
+                        target.node(),
+                        "the method '" + target.method().name() + "' of '"
+                                + target.address().type() + "'");
             default -> throw broken(target, "the shard of " + target.address() + " moved");
         };
     }
 
     private static ServiceException broken(Target target, String event) {
-        return new ServiceException("MUSTER-0859", ServiceException.Reason.UNKNOWN,
+        return new ServiceException(
+                "MUSTER-0859",
+                ServiceException.Reason.UNKNOWN,
                 event + " during " + target.method().name() + ", which may have run: call it again if that is safe");
     }
 
     private DirectResponse send(String node, DirectRequest request, Duration limit) {
-        CompletableFuture<byte[]> answer = shards.node().requests().send(node, DirectRequest.TOPIC, DirectRequest.CODEC.encode(request), limit);
+        CompletableFuture<byte[]> answer =
+                shards.node().requests().send(node, DirectRequest.TOPIC, DirectRequest.CODEC.encode(request), limit);
         try {
             if (!Waits.done(host, answer, limit.plus(Driver.IDLE))) {
                 throw new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + node + "' did not answer");
@@ -98,7 +114,10 @@ final class DirectClient {
             return Objects.requireNonNull(DirectResponse.CODEC.decode(Waits.result(answer)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ServiceException("MUSTER-0859", ServiceException.Reason.UNKNOWN, "the caller of an entity was interrupted; the method may have run");
+            throw new ServiceException(
+                    "MUSTER-0859",
+                    ServiceException.Reason.UNKNOWN,
+                    "the caller of an entity was interrupted; the method may have run");
         } catch (RequestException e) {
             if (e.outcome() == Outcome.DEFINITE && e.retryable()) {
                 return new DirectResponse.Refused("node '" + node + "' is " + e.reason());
@@ -119,7 +138,8 @@ final class DirectClient {
         }
 
         Stream<?> stream() {
-            return StreamSupport.stream(Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false).onClose(this::close);
+            return StreamSupport.stream(Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false)
+                    .onClose(this::close);
         }
 
         private DirectRequest pull(boolean close) {
@@ -136,10 +156,13 @@ final class DirectClient {
                 DirectResponse response = send(target.node(), request, target.timeout());
                 if (response instanceof DirectResponse.Threw threw) {
                     Throwable thrown = target.method().decodeFailure(threw.failure());
-                    throw thrown instanceof RuntimeException unchecked ? unchecked : new UndeclaredThrowableException(thrown);
+                    throw thrown instanceof RuntimeException unchecked
+                            ? unchecked
+                            : new UndeclaredThrowableException(thrown);
                 }
                 if (!(response instanceof DirectResponse.Page more)) {
-                    throw broken(target, "the shard of " + target.address() + " moved, or the stream was idle for 30 s,");
+                    throw broken(
+                            target, "the shard of " + target.address() + " moved, or the stream was idle for 30 s,");
                 }
                 page = more;
             }
@@ -157,7 +180,13 @@ final class DirectClient {
         @SuppressWarnings("FutureReturnValueIgnored") // the leader closes an idle stream by itself
         private void close() {
             if (page.stream() != 0) {
-                shards.node().requests().send(target.node(), DirectRequest.TOPIC, DirectRequest.CODEC.encode(pull(true)), target.timeout());
+                shards.node()
+                        .requests()
+                        .send(
+                                target.node(),
+                                DirectRequest.TOPIC,
+                                DirectRequest.CODEC.encode(pull(true)),
+                                target.timeout());
             }
         }
     }

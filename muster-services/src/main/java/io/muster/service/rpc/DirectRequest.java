@@ -1,9 +1,9 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.InboxCommand;
-import io.muster.service.base.ServiceCodecs;
-import io.muster.service.shard.ShardId;
 import io.muster.codec.TypeCodec;
+import io.muster.service.base.ServiceCodecs;
+import io.muster.service.inbox.InboxCommand;
+import io.muster.service.shard.ShardId;
 
 /** A best-effort request to the leader of a shard, outside the log. */
 sealed interface DirectRequest {
@@ -15,7 +15,7 @@ sealed interface DirectRequest {
 
     ShardId shard();
 
-    /** Runs a method, unless it has waited longer than its caller does. A tell has no limit, and is answered at once. */
+    /** Runs a method, unless it has waited longer than its caller does. A tell is answered at once. */
     record Invoke(ShardId shard, InboxCommand.Call call, boolean tell, long millis) implements DirectRequest {}
 
     /** Asks for the next page of a stream that was opened under a token, or closes it. */

@@ -1,9 +1,9 @@
 package io.muster.service.rpc;
 
-import io.muster.service.base.Bytes;
-import java.util.List;
-import io.muster.service.base.ServiceCodecs;
 import io.muster.codec.TypeCodec;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.ServiceCodecs;
+import java.util.List;
 
 /** The response to a {@link DirectRequest}. */
 sealed interface DirectResponse {

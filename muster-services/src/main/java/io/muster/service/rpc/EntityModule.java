@@ -1,24 +1,24 @@
 package io.muster.service.rpc;
 
-import io.muster.service.entity.ClusterEntities;
-import io.muster.spi.CommandHandler;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import io.muster.Host;
-import io.muster.service.inbox.InboxCommand;
-import io.muster.service.inbox.Inboxes;
-import java.util.Locale;
-import java.util.Map;
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.muster.service.shard.PartClient;
 import io.muster.service.base.ServiceModule;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.inbox.InboxCommand;
+import io.muster.service.inbox.Inboxes;
+import io.muster.service.shard.PartClient;
 import io.muster.service.shard.ShardId;
 import io.muster.service.shard.ShardModule;
 import io.muster.service.sql.SqlSteps;
-import io.muster.service.entity.StoredMessage;
+import io.muster.spi.CommandHandler;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles the entities of one node on its shards. */
 public final class EntityModule implements ServiceModule {
@@ -55,9 +55,12 @@ public final class EntityModule implements ServiceModule {
         node.requests().serve(DirectRequest.TOPIC, body -> serve(node.host(), body));
         node.telemetry().gauge("muster_entities_active", registry.instances()::get);
         for (StoredMessage.State state : StoredMessage.State.values()) {
-            node.telemetry().gauge(
-                    "muster_entity_messages{state=\"" + state.name().toLowerCase(Locale.ROOT) + "\"}",
-                    () -> client.layout().all().stream().mapToLong(shard -> client.peek(shard, inboxes -> inboxes.count(state))).sum());
+            node.telemetry()
+                    .gauge(
+                            "muster_entity_messages{state=\"" + state.name().toLowerCase(Locale.ROOT) + "\"}",
+                            () -> client.layout().all().stream()
+                                    .mapToLong(shard -> client.peek(shard, inboxes -> inboxes.count(state)))
+                                    .sum());
         }
     }
 
@@ -72,7 +75,8 @@ public final class EntityModule implements ServiceModule {
                 try {
                     worker.direct().serve(request, response);
                 } catch (MusterException e) {
-                    response.complete(new DirectResponse.Refused("its leader cannot reach a quorum (" + e.code() + ")"));
+                    response.complete(
+                            new DirectResponse.Refused("its leader cannot reach a quorum (" + e.code() + ")"));
                 }
             });
         }

@@ -1,16 +1,16 @@
 package io.muster.service.rpc;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.muster.codec.Codecs;
-import java.util.concurrent.ConcurrentHashMap;
 import io.muster.DeploymentRejectedException;
+import io.muster.ServiceException;
+import io.muster.codec.Codecs;
+import io.muster.codec.TypeCodec;
 import io.muster.service.entity.EntityType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import io.muster.ServiceException;
-import io.muster.codec.TypeCodec;
 
 /** The entity types of one node, with what all its shards share. This class is thread-safe. */
 final class EntityRegistry {
@@ -21,7 +21,8 @@ final class EntityRegistry {
 
     synchronized void register(EntityType<?> type) {
         List<String> problems = new ArrayList<>();
-        EntityModel model = new EntityModel(type, codecs, (code, where, what) -> problems.add("MUSTER-" + code + " " + where + ": " + what));
+        EntityModel model = new EntityModel(
+                type, codecs, (code, where, what) -> problems.add("MUSTER-" + code + " " + where + ": " + what));
         if (models.containsKey(type.name())) {
             problems.add("MUSTER-1640 " + type.name() + ": is already registered on this node. Use another name");
         }
@@ -31,7 +32,8 @@ final class EntityRegistry {
         models.put(type.name(), model);
     }
 
-    @Nullable EntityModel find(String type) {
+    @Nullable
+    EntityModel find(String type) {
         return models.get(type);
     }
 
@@ -55,6 +57,8 @@ final class EntityRegistry {
 
     static ServiceException unknown(String node, String what) {
         return new ServiceException(
-                "MUSTER-0856", ServiceException.Reason.MISUSE, "node '" + node + "' does not know " + what + ": deploy it on all nodes");
+                "MUSTER-0856",
+                ServiceException.Reason.MISUSE,
+                "node '" + node + "' does not know " + what + ": deploy it on all nodes");
     }
 }

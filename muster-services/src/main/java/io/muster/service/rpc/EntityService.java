@@ -1,26 +1,27 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.ArrayList;
-import java.util.Arrays;
 import io.muster.Consistency;
+import io.muster.ServiceException;
+import io.muster.service.base.Names;
+import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.EntityType;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.time.Instant;
-import java.util.List;
 import io.muster.service.inbox.MessageIds;
-import io.muster.service.base.Names;
-import org.jspecify.annotations.Nullable;
 import io.muster.service.shard.PartClient;
-import java.util.function.Predicate;
-import io.muster.ServiceException;
 import io.muster.service.shard.ShardId;
-import io.muster.service.entity.StoredMessage;
-import io.muster.service.entity.ClusterEntities;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** Implements {@link ClusterEntities} on one node. */
 final class EntityService implements ClusterEntities {
     private static final int PAGE_MAX = 1000;
@@ -55,7 +56,9 @@ final class EntityService implements ClusterEntities {
 
     void checkOffers(EntityModel model, Class<?> api) {
         if (!model.offers(api)) {
-            throw EntityRegistry.unknown(shards.node().id(), api.getName() + " as an interface of '" + model.type().name() + "'");
+            throw EntityRegistry.unknown(
+                    shards.node().id(),
+                    api.getName() + " as an interface of '" + model.type().name() + "'");
         }
     }
 
@@ -81,8 +84,11 @@ final class EntityService implements ClusterEntities {
     public <T> Entities<T> of(Class<T> api) {
         List<EntityModel> offering = registry.offering(api);
         if (offering.size() != 1) {
-            throw new ServiceException("MUSTER-0856", ServiceException.Reason.MISUSE,
-                    offering.size() + " entity types implement " + api.getName() + ": register exactly one, or name the type");
+            throw new ServiceException(
+                    "MUSTER-0856",
+                    ServiceException.Reason.MISUSE,
+                    offering.size() + " entity types implement " + api.getName()
+                            + ": register exactly one, or name the type");
         }
         return new OfType<>(offering.getFirst(), api);
     }
@@ -92,8 +98,11 @@ final class EntityService implements ClusterEntities {
         if (limit < 1 || limit > PAGE_MAX) {
             throw new IllegalArgumentException("a page of " + limit + " messages: use 1 to " + PAGE_MAX);
         }
-        ShardId from = after.isEmpty() ? null : MessageIds.shard(after).orElseThrow(
-                () -> new IllegalArgumentException("'" + Names.shown(after, 60) + "' is not a message id: use the last one of a page"));
+        ShardId from = after.isEmpty()
+                ? null
+                : MessageIds.shard(after)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "'" + Names.shown(after, 60) + "' is not a message id: use the last one of a page"));
         List<StoredMessage> page = new ArrayList<>();
         for (ShardId shard : shards.layout().all()) {
             if (page.size() < limit && (from == null || shard.compareTo(from) >= 0)) {
@@ -103,12 +112,22 @@ final class EntityService implements ClusterEntities {
         return page;
     }
 
-    private List<StoredMessage> list(ShardId shard, StoredMessage.State state, String after, Predicate<Inboxes.Message> filter, int limit) {
-        return shards.read(shard, Consistency.LINEARIZABLE, inboxes -> inboxes.list(state, after, filter, limit)).stream()
+    private List<StoredMessage> list(
+            ShardId shard, StoredMessage.State state, String after, Predicate<Inboxes.Message> filter, int limit) {
+        return shards
+                .read(shard, Consistency.LINEARIZABLE, inboxes -> inboxes.list(state, after, filter, limit))
+                .stream()
                 .map(message -> new StoredMessage(
-                        message.id(), message.call().to().type(), message.call().to().id(), message.call().method(),
-                        Base64.getEncoder().encodeToString(message.call().arguments().array()),
-                        message.state(), Instant.ofEpochMilli(message.since()), message.failures(), message.failure()))
+                        message.id(),
+                        message.call().to().type(),
+                        message.call().to().id(),
+                        message.call().method(),
+                        Base64.getEncoder()
+                                .encodeToString(message.call().arguments().array()),
+                        message.state(),
+                        Instant.ofEpochMilli(message.since()),
+                        message.failures(),
+                        message.failure()))
                 .toList();
     }
 
@@ -139,12 +158,19 @@ final class EntityService implements ClusterEntities {
         }
 
         private Address address(String id) {
-            return new Address(model.type().name(), Names.check("member of '" + model.type().name() + "'", id));
+            return new Address(
+                    model.type().name(),
+                    Names.check("member of '" + model.type().name() + "'", id));
         }
 
         @Override
         public EntityRef<T> ref(String id) {
-            return new Reference<>(EntityService.this, model, api, address(id), new Reference.Options(null, 0, 0, shards.options().timeout()));
+            return new Reference<>(
+                    EntityService.this,
+                    model,
+                    api,
+                    address(id),
+                    new Reference.Options(null, 0, 0, shards.options().timeout()));
         }
 
         @Override
@@ -155,14 +181,22 @@ final class EntityService implements ClusterEntities {
         @Override
         public List<StoredMessage> deadLetters(String id) {
             Address address = address(id);
-            return list(locate(model, id), StoredMessage.State.DEAD, "", message -> message.call().to().equals(address), PAGE_MAX);
+            return list(
+                    locate(model, id),
+                    StoredMessage.State.DEAD,
+                    "",
+                    message -> message.call().to().equals(address),
+                    PAGE_MAX);
         }
 
         @Override
         public List<@Nullable Object> arguments(StoredMessage message) {
             RpcMethod method = message.type().equals(model.type().name()) ? model.method(message.method()) : null;
             if (method == null) {
-                throw EntityRegistry.unknown(shards.node().id(), "the method '" + message.method() + "' of '" + model.type().name() + "'");
+                throw EntityRegistry.unknown(
+                        shards.node().id(),
+                        "the method '" + message.method() + "' of '"
+                                + model.type().name() + "'");
             }
             return Arrays.asList(method.arguments().decode(Base64.getDecoder().decode(message.arguments())));
         }

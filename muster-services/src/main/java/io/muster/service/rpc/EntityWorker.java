@@ -1,23 +1,23 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import io.muster.service.base.Driver;
-import java.time.Duration;
-import java.util.HashSet;
 import io.muster.Host;
+import io.muster.service.base.Driver;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.muster.service.shard.PartWorker;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.Set;
 import io.muster.service.shard.ShardLeader;
 import io.muster.service.sql.SqlSteps;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the entities of one shard while this node leads it. An entity has threads only while it has work. */
 final class EntityWorker implements PartWorker {
@@ -36,6 +36,7 @@ final class EntityWorker implements PartWorker {
     private final ReentrantLock lock = new ReentrantLock();
     /** In the order of their last use. */
     private final LinkedHashMap<Address, Activation> entities = new LinkedHashMap<>();
+
     private final Set<String> unknown = new HashSet<>();
     private boolean ended;
 
@@ -64,7 +65,8 @@ final class EntityWorker implements PartWorker {
     }
 
     void count(Activation entity, String outcome) {
-        leader.node().telemetry()
+        leader.node()
+                .telemetry()
                 .counter("muster_entity_calls_total{type=\"" + entity.type().name() + "\",outcome=\"" + outcome + "\"}")
                 .increment();
     }
@@ -96,7 +98,9 @@ final class EntityWorker implements PartWorker {
                 return;
             }
             // A notice may be older than the delivery of its message.
-            boolean wanted = entities.containsKey(address) || leader.read(inboxes -> inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
+            boolean wanted = entities.containsKey(address)
+                    || leader.read(inboxes ->
+                            inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
             Activation entity = wanted ? activate(address, model) : null;
             if (entity != null) {
                 dispatch(entity);
@@ -106,7 +110,9 @@ final class EntityWorker implements PartWorker {
 
     private void warnOnce(String what) {
         if (unknown.size() < UNKNOWN_NAMES_MAX && unknown.add(what)) {
-            Driver.LOG.log(Level.WARNING, "MUSTER-0856 messages in " + leader.shard().name() + " wait for a leader that knows " + what);
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0856 messages in " + leader.shard().name() + " wait for a leader that knows " + what);
         }
     }
 
@@ -119,18 +125,25 @@ final class EntityWorker implements PartWorker {
             boolean crowded = registry.instances().get() >= CROWDED;
             int pressed = crowded ? entities.size() / 10 + 1 : 0;
             for (Activation entity : List.copyOf(entities.values())) {
-                if (entity.idle() && (pressed-- > 0 || Duration.ofNanos(now - entity.usedAt).compareTo(entity.type().maxIdle()) >= 0)) {
+                if (entity.idle()
+                        && (pressed-- > 0
+                                || Duration.ofNanos(now - entity.usedAt)
+                                                .compareTo(entity.type().maxIdle())
+                                        >= 0)) {
                     evict(entity);
                 }
             }
         });
         int prefix = Delivery.SQL_PREFIX.length();
-        sql.sweep(leader.shard().name(), Delivery.SQL_PREFIX,
+        sql.sweep(
+                leader.shard().name(),
+                Delivery.SQL_PREFIX,
                 key -> leader.read(inboxes -> inboxes.message(key.substring(prefix)) != null));
     }
 
     /** Returns the entity in memory, or null if this node has no room for it. Needs the lock. */
-    @Nullable Activation activate(Address address, EntityModel model) {
+    @Nullable
+    Activation activate(Address address, EntityModel model) {
         Activation known = entities.get(address);
         if (known != null || ended) {
             return known;
@@ -172,18 +185,21 @@ final class EntityWorker implements PartWorker {
         // Read under the lock: a message leaves "delivering" only after its outcome is in the state.
         Inboxes.Message message = entity.mailboxFirst && !entity.mailbox.isEmpty()
                 ? null
-                : leader.<Inboxes.@Nullable Message>read(inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
+                : leader.<Inboxes.@Nullable Message>read(
+                        inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
         if (!leader.accepting()) {
             return null;
         }
-        RpcMethod method = message == null ? null : entity.model().method(message.call().method());
+        RpcMethod method =
+                message == null ? null : entity.model().method(message.call().method());
         if (message != null && method != null) {
             entity.mailboxFirst = true;
             entity.delivering.add(message.id());
             return new Delivery(this, entity, message, method);
         }
         if (message != null) {
-            warnOnce("the method '" + message.call().method() + "' of '" + entity.type().name() + "'");
+            warnOnce("the method '" + message.call().method() + "' of '"
+                    + entity.type().name() + "'");
         }
         Activation.Job job = entity.mailbox.poll();
         entity.mailboxFirst = false;
@@ -229,21 +245,27 @@ final class EntityWorker implements PartWorker {
         entity.evicting = true;
         entity.threads++;
         Runnable keep = () -> afterEviction(entity, false);
-        boolean started = leader.start("muster-entity", () -> {
-            boolean gone = false;
-            try {
-                Turn.Ending<Boolean> asked = new Turn(this, entity, null, List.of()).attempt(entity::mayGo);
-                if (asked.failure() != null) {
-                    Driver.LOG.log(Level.WARNING, "the @OnIdle method of " + entity.address() + " failed", asked.failure());
-                }
-                gone = !Objects.equals(asked.value(), false);
-                if (gone) {
-                    entity.reset();
-                }
-            } finally {
-                afterEviction(entity, gone);
-            }
-        }, keep);
+        boolean started = leader.start(
+                "muster-entity",
+                () -> {
+                    boolean gone = false;
+                    try {
+                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, List.of()).attempt(entity::mayGo);
+                        if (asked.failure() != null) {
+                            Driver.LOG.log(
+                                    Level.WARNING,
+                                    "the @OnIdle method of " + entity.address() + " failed",
+                                    asked.failure());
+                        }
+                        gone = !Objects.equals(asked.value(), false);
+                        if (gone) {
+                            entity.reset();
+                        }
+                    } finally {
+                        afterEviction(entity, gone);
+                    }
+                },
+                keep);
         if (!started) {
             keep.run();
         }
@@ -277,7 +299,9 @@ final class EntityWorker implements PartWorker {
             }
         });
         direct.closeAllStreams();
-        List<Activation> unused = locked(() -> List.copyOf(entities.values()).stream().filter(this::removeIfUnused).toList());
+        List<Activation> unused = locked(() -> List.copyOf(entities.values()).stream()
+                .filter(this::removeIfUnused)
+                .toList());
         unused.forEach(Activation::reset);
     }
 

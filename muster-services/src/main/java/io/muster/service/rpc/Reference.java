@@ -1,30 +1,32 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.ArrayList;
-import io.muster.service.base.Bytes;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.InternalCallers;
+import io.muster.service.base.Waits;
+import io.muster.service.entity.EntityRef;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.time.Instant;
-import io.muster.service.base.InternalCallers;
-import java.util.List;
-import java.lang.reflect.Method;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.muster.ServiceException;
 import io.muster.service.shard.ShardId;
-import io.muster.service.base.Waits;
-import io.muster.WriteOptions;
-import io.muster.service.entity.EntityRef;
+import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.lang.reflect.Array;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** Implements {@link EntityRef}. Times are milliseconds. */
-record Reference<T>(EntityService service, EntityModel model, Class<T> api, Address address, Options options) implements EntityRef<T> {
+record Reference<T>(EntityService service, EntityModel model, Class<T> api, Address address, Options options)
+        implements EntityRef<T> {
     private static final Duration DELAY_MAX = Duration.ofDays(36_525);
     private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59Z");
 
@@ -38,7 +40,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @Override
     public EntityRef<T> key(@Nullable String key) {
-        String checked = WriteOptions.of(options.timeout()).withIdempotencyKey(key).idempotencyKey();
+        String checked =
+                WriteOptions.of(options.timeout()).withIdempotencyKey(key).idempotencyKey();
         return with(new Options(checked, options.delay(), options.notBefore(), options.timeout()));
     }
 
@@ -62,7 +65,11 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @Override
     public EntityRef<T> timeout(Duration timeout) {
-        return with(new Options(options.key(), options.delay(), options.notBefore(), WriteOptions.of(Waits.min(timeout, DELAY_MAX)).timeout()));
+        return with(new Options(
+                options.key(),
+                options.delay(),
+                options.notBefore(),
+                WriteOptions.of(Waits.min(timeout, DELAY_MAX)).timeout()));
     }
 
     @Override
@@ -86,7 +93,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                 return result.isPrimitive() && result != void.class ? Array.get(Array.newInstance(result, 1), 0) : null;
             }));
             if (calls.size() != 1) {
-                throw new IllegalArgumentException("a tell to " + address + " made " + calls.size() + " calls, so none was sent: make exactly one");
+                throw new IllegalArgumentException("a tell to " + address + " made " + calls.size()
+                        + " calls, so none was sent: make exactly one");
             }
             return Objects.toString(send(calls.getFirst(), true), "");
         } catch (RuntimeException | Error e) {
@@ -97,16 +105,17 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     }
 
     private T proxy(InvocationHandler handler) {
-        return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
-            if (method.getDeclaringClass() != Object.class) {
-                return handler.invoke(proxy, method, arguments);
-            }
-            return switch (method.getName()) {
-                case "equals" -> proxy == arguments[0];
-                case "hashCode" -> System.identityHashCode(proxy);
-                default -> "client of " + address;
-            };
-        }));
+        return api.cast(
+                Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
+                    if (method.getDeclaringClass() != Object.class) {
+                        return handler.invoke(proxy, method, arguments);
+                    }
+                    return switch (method.getName()) {
+                        case "equals" -> proxy == arguments[0];
+                        case "hashCode" -> System.identityHashCode(proxy);
+                        default -> "client of " + address;
+                    };
+                }));
     }
 
     private Recorded record(Method called, @Nullable Object @Nullable [] arguments) {
@@ -132,10 +141,16 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             InboxCommand.Call call = new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0);
             return service.direct().call(shard, call, method, tell, options.timeout());
         }
-        String key = options.key() == null && turn != null && !tell ? turn.nextKey(address, method.name()) : options.key();
+        String key =
+                options.key() == null && turn != null && !tell ? turn.nextKey(address, method.name()) : options.key();
         InboxCommand.Enqueue enqueue = new InboxCommand.Enqueue(
                 "",
-                new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, tell ? 0 : service.stored().keepReply(key)),
+                new InboxCommand.Call(
+                        address,
+                        method.name(),
+                        recorded.arguments(),
+                        callers,
+                        tell ? 0 : service.stored().keepReply(key)),
                 options.delay(),
                 options.notBefore());
         if (tell && key == null && turn != null && turn.message() != null) {
@@ -153,11 +168,12 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             throw misuse(method.name() + " of " + address + " is internal: call it from an entity or an activity");
         }
         if (callers.contains(address)) {
-            throw misuse("the calls " + callers.stream().map(Address::toString).collect(Collectors.joining(" -> ")) + " -> " + address
-                    + " form a cycle that would wait for itself: use tell for one of them");
+            throw misuse("the calls " + callers.stream().map(Address::toString).collect(Collectors.joining(" -> "))
+                    + " -> " + address + " form a cycle that would wait for itself: use tell for one of them");
         }
         if (!method.rpc().persisted() && (options.key() != null || options.delay() > 0 || options.notBefore() > 0)) {
-            throw misuse(method.name() + " of " + address + " is best effort, so it takes no key or delay: add persisted = true");
+            throw misuse(method.name() + " of " + address
+                    + " is best effort, so it takes no key or delay: add persisted = true");
         }
     }
 }

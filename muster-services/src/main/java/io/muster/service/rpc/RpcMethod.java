@@ -1,19 +1,20 @@
 package io.muster.service.rpc;
 
 import io.muster.ApplicationFailedException;
-import io.muster.codec.ArgumentsCodec;
-import io.muster.service.base.Bytes;
 import io.muster.CommandRejectedException;
+import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
-import java.lang.reflect.Method;
-import io.muster.service.base.Names;
 import io.muster.codec.NotEncodableException;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Names;
 import io.muster.service.entity.Rpc;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A checked {@link Rpc} method with its codecs.
  *
@@ -25,7 +26,14 @@ import io.muster.service.entity.Rpc;
  * @param result the codec of its result or of the elements of its stream; null if it is void
  * @param failures the codec of its exceptions
  */
-record RpcMethod(String name, Method method, Rpc rpc, int component, ArgumentsCodec arguments, @Nullable TypeCodec<Object> result, FailureCodec failures) {
+record RpcMethod(
+        String name,
+        Method method,
+        Rpc rpc,
+        int component,
+        ArgumentsCodec arguments,
+        @Nullable TypeCodec<Object> result,
+        FailureCodec failures) {
     /** The largest arguments, result, element or saved state. */
     static final int BYTES_MAX = 256 << 10;
 
@@ -45,14 +53,16 @@ record RpcMethod(String name, Method method, Rpc rpc, int component, ArgumentsCo
     }
 
     boolean declares(Throwable thrown) {
-        return thrown instanceof Exception && Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(thrown));
+        return thrown instanceof Exception
+                && Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(thrown));
     }
 
     Bytes encodeArguments(@Nullable Object[] values) {
         try {
             return bounded(arguments.encode(values), "arguments", name);
         } catch (NotEncodableException e) {
-            throw new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
         }
     }
 
@@ -60,13 +70,17 @@ record RpcMethod(String name, Method method, Rpc rpc, int component, ArgumentsCo
         return result == null ? Bytes.EMPTY : bounded(result.encode(value), "result", name);
     }
 
-    @Nullable Object decodeResult(Bytes bytes) {
+    @Nullable
+    Object decodeResult(Bytes bytes) {
         return result == null ? null : result.decode(bytes.array());
     }
 
     Bytes encodeFailure(Throwable thrown) {
         byte[] bytes = failures.encode(thrown);
-        return Bytes.of(bytes.length <= BYTES_MAX ? bytes : failures.encode(new IllegalStateException(Names.shown(thrown.toString(), 1000))));
+        return Bytes.of(
+                bytes.length <= BYTES_MAX
+                        ? bytes
+                        : failures.encode(new IllegalStateException(Names.shown(thrown.toString(), 1000))));
     }
 
     Throwable decodeFailure(Bytes bytes) {

@@ -1,24 +1,25 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.Arrays;
-import io.muster.service.entity.DeadLetterException;
-import java.time.Duration;
 import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.entity.DeadLetterException;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.security.MessageDigest;
-import io.muster.MusterException;
-import java.security.NoSuchAlgorithmException;
-import org.jspecify.annotations.Nullable;
-import io.muster.service.shard.PartClient;
 import io.muster.service.inbox.Replies;
-import io.muster.ServiceException;
+import io.muster.service.shard.PartClient;
 import io.muster.service.shard.ShardId;
 import java.nio.charset.StandardCharsets;
-import io.muster.service.entity.StoredMessage;
-import io.muster.WriteOptions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
 /** Stores persisted calls, and waits for their replies on this node's replica. */
 final class StoredClient {
     private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
@@ -29,15 +30,25 @@ final class StoredClient {
 
     /** Returns how long the reply to a call is kept. With a key that is as long as a repetition is recognized. */
     long keepReply(@Nullable String key) {
-        return Replies.BRIEFLY + (key == null ? 0 : shards.node().config().sessions().idempotencyWindow().toMillis());
+        return Replies.BRIEFLY
+                + (key == null
+                        ? 0
+                        : shards.node().config().sessions().idempotencyWindow().toMillis());
     }
 
     Inboxes.Receipt store(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, Duration timeout) {
-        shards.checkRoom(shard, (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size());
+        shards.checkRoom(
+                shard, (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size());
         try {
-            return shards.call(shard, enqueue, WriteOptions.of(timeout).withIdempotencyKey(key == null ? null : scoped(enqueue.call().to(), key)));
+            return shards.call(
+                    shard,
+                    enqueue,
+                    WriteOptions.of(timeout)
+                            .withIdempotencyKey(
+                                    key == null ? null : scoped(enqueue.call().to(), key)));
         } catch (IdempotencyConflictException e) {
-            throw new IdempotencyConflictException(String.valueOf(key), e.commandId().orElseThrow());
+            throw new IdempotencyConflictException(
+                    String.valueOf(key), e.commandId().orElseThrow());
         }
     }
 
@@ -45,14 +56,17 @@ final class StoredClient {
     private static String scoped(Address address, String key) {
         try {
             byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
-            return Base64.getEncoder().encodeToString(Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(text), 18));
+            return Base64.getEncoder()
+                    .encodeToString(
+                            Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(text), 18));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
         }
     }
 
     /** The call is stored, so no failure to hear of it may be reported as definite. */
-    @Nullable Object awaitReply(ShardId shard, Inboxes.Receipt receipt, RpcMethod method, Duration limit) throws Throwable {
+    @Nullable
+    Object awaitReply(ShardId shard, Inboxes.Receipt receipt, RpcMethod method, Duration limit) throws Throwable {
         Object found;
         try {
             found = shards.<Object>await(shard, receipt.id(), limit, inboxes -> outcome(inboxes, receipt))
@@ -67,14 +81,20 @@ final class StoredClient {
             throw new DeadLetterException(dead.id(), dead.failure());
         }
         if (!(found instanceof Replies.Reply reply)) {
-            throw new ServiceException("MUSTER-0859", ServiceException.Reason.UNKNOWN,
-                    "message " + receipt.id() + " (" + method.name() + ") " + found + ": repeat the call only with the same key");
+            throw new ServiceException(
+                    "MUSTER-0859",
+                    ServiceException.Reason.UNKNOWN,
+                    "message " + receipt.id() + " (" + method.name() + ") " + found
+                            + ": repeat the call only with the same key");
         }
         return switch (reply.kind()) {
             case RETURNED -> method.decodeResult(reply.body());
             case THREW -> throw method.decodeFailure(reply.body());
-            case DROPPED -> throw new ServiceException("MUSTER-0861", ServiceException.Reason.CLOSED,
-                    "message " + receipt.id() + " was cancelled or dropped: send a new call, with a new key");
+            case DROPPED ->
+                throw new ServiceException(
+                        "MUSTER-0861",
+                        ServiceException.Reason.CLOSED,
+                        "message " + receipt.id() + " was cancelled or dropped: send a new call, with a new key");
         };
     }
 

@@ -1,22 +1,23 @@
 package io.muster.service.rpc;
 
-import io.muster.service.inbox.Address;
-import java.util.ArrayList;
 import io.muster.service.base.Bytes;
-import java.util.concurrent.Callable;
-import java.util.HashMap;
+import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
-import java.util.List;
-import java.util.Map;
 import io.muster.service.inbox.MessageIds;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
 import io.muster.service.inbox.Replies;
 import io.muster.service.shard.ShardId;
-import java.util.stream.Stream;
 import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** One run of an entity's code on one thread, with the state and the tells that it has produced. */
 final class Turn {
     private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
@@ -87,7 +88,9 @@ final class Turn {
     @SuppressWarnings("unchecked") // Class.cast refuses a primitive class
     <S> Optional<S> state(Class<S> type) {
         Bytes bytes = saved != null ? saved : worker.leader().read(inboxes -> inboxes.state(address()));
-        return bytes.size() == 0 ? Optional.empty() : Optional.ofNullable((S) worker.registry().stateCodec(type).decode(bytes.array()));
+        return bytes.size() == 0
+                ? Optional.empty()
+                : Optional.ofNullable((S) worker.registry().stateCodec(type).decode(bytes.array()));
     }
 
     void save(Class<?> type, Object state) {
@@ -96,7 +99,8 @@ final class Turn {
 
     void replaceState(Bytes state) {
         if (message == null || entity.type().concurrency() > 1) {
-            throw new IllegalStateException(address() + " cannot save here: use @Rpc(persisted = true) and a concurrency of 1");
+            throw new IllegalStateException(
+                    address() + " cannot save here: use @Rpc(persisted = true) and a concurrency of 1");
         }
         saved = state;
     }
@@ -107,13 +111,15 @@ final class Turn {
 
     Connection connection() {
         if (connection == null) {
-            throw new IllegalStateException(address() + " has no connection here: use @Rpc(persisted = true, sql = true)");
+            throw new IllegalStateException(
+                    address() + " has no connection here: use @Rpc(persisted = true, sql = true)");
         }
         return connection;
     }
 
     /** Returns a key that a call has again in each delivery of the message, or null outside a persisted method. */
-    @Nullable String nextKey(Address to, String method) {
+    @Nullable
+    String nextKey(Address to, String method) {
         return message == null ? null : message.id() + "/" + method + "/" + calls.merge(to + method, 1, Integer::sum);
     }
 
@@ -121,15 +127,22 @@ final class Turn {
     String tell(ShardId target, InboxCommand.Enqueue tell) {
         tellBytes += tell.call().arguments().size();
         if (tells.size() >= TELLS_MAX || tellBytes > TELL_BYTES_MAX) {
-            throw new IllegalStateException(address() + " sends more than " + TELLS_MAX + " tells or 4 MiB in one call: continue in a tell to itself");
+            throw new IllegalStateException(address() + " sends more than " + TELLS_MAX
+                    + " tells or 4 MiB in one call: continue in a tell to itself");
         }
-        String id = MessageIds.ofTell(target, worker.leader().shard(), Objects.requireNonNull(message).position(), tells.size());
+        String id = MessageIds.ofTell(
+                target, worker.leader().shard(), Objects.requireNonNull(message).position(), tells.size());
         tells.add(new InboxCommand.Enqueue(id, tell.call(), tell.delay(), tell.notBefore()));
         return id;
     }
 
     InboxCommand.Done done(Bytes reply) {
         Inboxes.Message stored = Objects.requireNonNull(message);
-        return new InboxCommand.Done(stored.id(), Replies.Kind.RETURNED, stored.call().keepReply() > 0 ? reply : Bytes.EMPTY, saved, List.copyOf(tells));
+        return new InboxCommand.Done(
+                stored.id(),
+                Replies.Kind.RETURNED,
+                stored.call().keepReply() > 0 ? reply : Bytes.EMPTY,
+                saved,
+                List.copyOf(tells));
     }
 }

@@ -1,9 +1,9 @@
 package io.muster.service.shard;
 
-import io.muster.ServiceException;
 import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.base.Driver;
 import java.time.Duration;
@@ -54,6 +54,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Throws {@link OverloadedException} if a shard has no room for new work of this size. */
     public void checkRoom(ShardId shard, long bytes) {
+        shards.awaitReplay(shard, options().timeout());
         if (shards.bytes(shard) + bytes > shards.maxBytes()) {
             throw new OverloadedException(
                     shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
@@ -69,6 +70,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Runs a query, which must be short and must not return mutable state. */
     public <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<P, T> query) {
         verify(shard.group());
+        shards.awaitReplay(shard, options().timeout());
         return shards.read(shard, level, state -> query.apply(state.logic(part)));
     }
 

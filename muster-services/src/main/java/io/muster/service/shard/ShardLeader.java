@@ -84,7 +84,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return start(name, task, () -> {});
     }
 
-    /** Like {@link #start}, and runs {@code skipped} on the new thread if the leader has ended before the task began. */
+    /** Like {@link #start}, and runs {@code skipped} instead of the task if the leader ends before it begins. */
     public boolean start(String name, Task task, Runnable skipped) {
         return tenure.start(name, quietly(task, skipped), false);
     }
@@ -100,8 +100,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
                 if (tenure.active()) {
                     task.run();
                 } else {
- skipped.run();
-}
+                    skipped.run();
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (MusterException e) {

@@ -1,9 +1,11 @@
 package io.muster.service.shard;
 
+import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.base.Driver;
@@ -36,6 +38,7 @@ final class Shards {
     private final ShardLayout layout;
     private final long maxBytes;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
+    private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
     private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
     private record Replica(
@@ -164,6 +167,23 @@ final class Shards {
         return verified.contains(group) ? layout.count(group) : local(new ShardId(group, 0), ShardState::shards);
     }
 
+    /** Waits until a replica can be read after the start of the node, as a write would. */
+    void awaitReplay(ShardId id, Duration limit) {
+        long deadline = Waits.deadline(node.host(), limit);
+        while (!replayed.contains(id)) {
+            try {
+                local(id, ShardState::token);
+                replayed.add(id);
+            } catch (NotReadyException e) {
+                if (e.phase() != ClusterStatus.Phase.RECOVERING
+                        || !Waits.left(node.host(), deadline).isPositive()) {
+                    throw e;
+                }
+                Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+            }
+        }
+    }
+
     /** Refuses a call unless this node's number of shards is the recorded one. A new cluster must first record it. */
     void verify(String group, Duration limit) {
         if (verified.contains(group)) {
@@ -171,6 +191,7 @@ final class Shards {
         }
         int configured = layout.count(group);
         long deadline = Waits.deadline(node.host(), limit);
+        awaitReplay(new ShardId(group, 0), limit);
         while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
             Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
         }

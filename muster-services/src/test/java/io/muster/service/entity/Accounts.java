@@ -1,24 +1,25 @@
 package io.muster.service.entity;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.util.HashSet;
 import io.muster.Host;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
-import java.util.Set;
 import io.muster.testing.SimNodes;
-import java.util.stream.Stream;
-import java.util.TreeMap;
+import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** An entity type for tests, on three simulated nodes, with a record of all runs of its methods. */
 final class Accounts implements AutoCloseable {
     static final Duration SECOND = Duration.ofSeconds(1);
@@ -78,11 +79,15 @@ final class Accounts implements AutoCloseable {
         for (int i = 0; i < properties.length; i += 2) {
             all.put(properties[i], properties[i + 1]);
         }
-        cluster = new ServiceCluster(seed, all, services -> {
-            var type = EntityType.builder("account", Account.class, self -> new Entity(self, services));
-            settings.accept(services, type);
-            services.entities().register(type.build());
-        }, Service.ENTITIES);
+        cluster = new ServiceCluster(
+                seed,
+                all,
+                services -> {
+                    var type = EntityType.builder("account", Account.class, self -> new Entity(self, services));
+                    settings.accept(services, type);
+                    services.entities().register(type.build());
+                },
+                Service.ENTITIES);
         sim = cluster.sim();
         sim.runFor(SECOND.multipliedBy(3));
     }
@@ -108,7 +113,9 @@ final class Accounts implements AutoCloseable {
     }
 
     long metric(String name) {
-        return sim.ids().stream().mapToLong(id -> sim.node(id).metrics().getOrDefault(name, 0L)).sum();
+        return sim.ids().stream()
+                .mapToLong(id -> sim.node(id).metrics().getOrDefault(name, 0L))
+                .sum();
     }
 
     Counting counting() {
@@ -186,7 +193,9 @@ final class Accounts implements AutoCloseable {
             if (path.size() == 1 && path.getFirst().equals("secret")) {
                 return accounts.get("vault").secret();
             }
-            return path.isEmpty() ? services.node().id() : accounts.get(path.getFirst()).hop(path.subList(1, path.size()));
+            return path.isEmpty()
+                    ? services.node().id()
+                    : accounts.get(path.getFirst()).hop(path.subList(1, path.size()));
         }
 
         @Override

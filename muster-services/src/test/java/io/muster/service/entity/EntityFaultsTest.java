@@ -1,25 +1,26 @@
 package io.muster.service.entity;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.muster.MusterException;
-import io.muster.service.ServiceCluster;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import java.util.TreeSet;
-import java.util.UUID;
+import static io.muster.service.entity.Accounts.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.MusterException;
+import io.muster.service.ServiceCluster;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import static io.muster.service.entity.Accounts.SECOND;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
 
 class EntityFaultsTest {
     private static final Duration PATIENCE = SECOND.multipliedBy(60);
@@ -30,7 +31,9 @@ class EntityFaultsTest {
     }
 
     /** Repeats a call with its key, as a client does. */
-    private static int repeat(Accounts accounts, String node, String key, EntityRef.Call<Accounts.Account, Integer, Exception> call) throws Exception {
+    private static int repeat(
+            Accounts accounts, String node, String key, EntityRef.Call<Accounts.Account, Integer, Exception> call)
+            throws Exception {
         for (int tries = 1; ; tries++) {
             try {
                 return accounts.on(node).ref("a").key(key).call(call);
@@ -53,10 +56,12 @@ class EntityFaultsTest {
                     String owner = accounts.owner("a");
                     String caller = accounts.cluster.other(owner);
                     String target = "t" + millis;
-                    var reply = accounts.cluster.fork(caller, () -> repeat(accounts, caller, item, account -> {
-                        account.pass(target, item);
-                        return 0;
-                    }));
+                    var reply = accounts.cluster.fork(
+                            caller,
+                            () -> repeat(accounts, caller, item, account -> {
+                                account.pass(target, item);
+                                return 0;
+                            }));
                     accounts.sim.runFor(Duration.ofMillis(millis));
                     accounts.sim.crash(owner);
                     accounts.sim.await(reply);
@@ -65,7 +70,9 @@ class EntityFaultsTest {
                     expected.add("passed " + item);
                     assertEquals(expected, accounts.get("a").items());
                     assertEquals(List.of(item), accounts.get(target).items());
-                    timesRun.add(accounts.runs.stream().filter(run -> run.item().equals("passed " + item)).count());
+                    timesRun.add(accounts.runs.stream()
+                            .filter(run -> run.item().equals("passed " + item))
+                            .count());
                 }
                 accounts.sim.converge();
             }
@@ -77,10 +84,12 @@ class EntityFaultsTest {
     void anOldLeaderIsRefusedAndItsCallsCountOnce() {
         for (long seed : ServiceCluster.seeds(1, 10)) {
             try (Accounts accounts = new Accounts(seed)) {
-                accounts.hook = (run, host) -> host.sleep(SECOND.multipliedBy(run.id().equals("a") ? 1 : 0));
+                accounts.hook =
+                        (run, host) -> host.sleep(SECOND.multipliedBy(run.id().equals("a") ? 1 : 0));
                 String owner = accounts.owner("a");
                 String caller = accounts.cluster.other(owner);
-                var reply = accounts.cluster.fork(caller, () -> repeat(accounts, caller, "k", account -> account.addTo("b", "x")));
+                var reply = accounts.cluster.fork(
+                        caller, () -> repeat(accounts, caller, "k", account -> account.addTo("b", "x")));
                 accounts.sim.runUntil("the nested call", PATIENCE, () -> accounts.runs.size() == 2);
                 accounts.sim.pause(owner, SECOND.multipliedBy(3));
                 assertEquals(1, accounts.sim.await(reply));
@@ -102,7 +111,8 @@ class EntityFaultsTest {
             accounts.hook = (run, host) -> host.sleep(Duration.ofMillis(100));
             String owner = accounts.owner("a");
             String caller = accounts.cluster.other(owner);
-            var reply = accounts.cluster.fork(caller, () -> repeat(accounts, caller, "k", account -> account.book("x")));
+            var reply =
+                    accounts.cluster.fork(caller, () -> repeat(accounts, caller, "k", account -> account.book("x")));
             accounts.sim.runUntil("the method", PATIENCE, () -> !accounts.runs.isEmpty());
             accounts.sim.partition(owner);
             accounts.sim.runFor(Duration.ofMillis(200));
@@ -137,8 +147,14 @@ class EntityFaultsTest {
                 }
                 accounts.sim.runFor(SECOND.multipliedBy(9));
                 assertNull(halted.get());
-                assertEquals(List.of("a"), accounts.messages(StoredMessage.State.DEAD).stream().map(StoredMessage::entityId).toList());
-                List.of("a", "b", "c").forEach(id -> assertEquals(List.of("x"), accounts.get(id).items()));
+                assertEquals(
+                        List.of("a"),
+                        accounts.messages(StoredMessage.State.DEAD).stream()
+                                .map(StoredMessage::entityId)
+                                .toList());
+                List.of("a", "b", "c")
+                        .forEach(id ->
+                                assertEquals(List.of("x"), accounts.get(id).items()));
             }
         }
     }
@@ -191,9 +207,15 @@ class EntityFaultsTest {
                 accounts.sim.runFor(SECOND.multipliedBy(6));
                 assertEquals(sent, accounts.get("a").items());
                 assertEquals(List.of(1, 2, 3), marks);
-                assertEquals(sent, accounts.runs.stream().map(Accounts.Run::item).toList());
+                assertEquals(
+                        sent, accounts.runs.stream().map(Accounts.Run::item).toList());
                 for (int i = 1; i < accounts.runs.size(); i++) {
-                    assertTrue(accounts.runs.get(i).at().minus(accounts.runs.get(i - 1).at()).toSeconds() < 3);
+                    assertTrue(accounts.runs
+                                    .get(i)
+                                    .at()
+                                    .minus(accounts.runs.get(i - 1).at())
+                                    .toSeconds()
+                            < 3);
                 }
             }
         }

@@ -94,6 +94,11 @@ public final class Machine {
                 ended.close();
             } catch (SimCrash crashed) {
                 // The application of a crashed node has tried to wait during its shutdown.
+            } catch (RuntimeException e) {
+                // A container wraps what an observer of the shutdown throws.
+                if (!(e.getCause() instanceof SimCrash)) {
+                    throw e;
+                }
             }
         }
     }
