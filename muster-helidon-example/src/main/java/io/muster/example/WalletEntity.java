@@ -8,7 +8,6 @@ import jakarta.inject.Inject;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import org.openjdk.jcstress.annotations.State;
 
 /** One wallet. Its state is saved with the result of each call, so it has no fields of its own. */
 @ClusterEntity(name = "wallet")
