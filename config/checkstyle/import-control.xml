@@ -254,7 +254,8 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi" exact-match="true"/>
-    <allow pkg="io.muster.service(\.(lock|schedule|collection|entity|workflow|topic))?" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.service" exact-match="true"/>
+    <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.example"/>
   </subpackage>
 </import-control>

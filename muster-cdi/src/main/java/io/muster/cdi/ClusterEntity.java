@@ -18,6 +18,7 @@ import java.lang.annotation.Target;
 @Dependent
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
+@SuppressWarnings("InjectScopeAnnotationOnInterfaceOrAbstractClass") // the default scope of a stereotype
 public @interface ClusterEntity {
     /** {@return the stored name of the type; the simple class name by default} */
     String name() default "";

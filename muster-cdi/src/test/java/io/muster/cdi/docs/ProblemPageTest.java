@@ -27,8 +27,10 @@ class ProblemPageTest {
         Set<String> warned = new TreeSet<>();
         Path sources = Checkout.ROOT.resolve("muster-cdi/src/main/java/io/muster/cdi");
         Path services = Checkout.ROOT.resolve("muster-services/src/main/java");
-        try (Stream<Path> files = Stream.concat(Files.walk(sources), Files.walk(services))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (Stream<Path> binding = Files.walk(sources);
+                Stream<Path> models = Files.walk(services)) {
+            for (Path file :
+                    Stream.concat(binding, models).filter(Files::isRegularFile).toList()) {
                 String code = Files.readString(file);
                 REPORT.matcher(code).results().forEach(found -> {
                     Set<String> numbers = numbers(found);

@@ -214,6 +214,7 @@ final class Accounts implements AutoCloseable {
         }
 
         @OnIdle
+        @SuppressWarnings("UnusedMethod") // called by reflection
         boolean mayGo() {
             return !pinned.contains(self.id());
         }
