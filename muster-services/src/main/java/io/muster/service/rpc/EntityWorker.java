@@ -1,6 +1,7 @@
 package io.muster.service.rpc;
 
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.service.base.Driver;
 import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
@@ -181,12 +182,7 @@ final class EntityWorker implements PartWorker {
 
     /** Takes stored and best-effort calls in turns, so that neither kind starves the other. */
     private Activation.@Nullable Job take(Activation entity) {
-        boolean inOrder = entity.type().concurrency() == 1;
-        // Read under the lock: a message leaves "delivering" only after its outcome is in the state.
-        Inboxes.Message message = entity.mailboxFirst && !entity.mailbox.isEmpty()
-                ? null
-                : leader.<Inboxes.@Nullable Message>read(
-                        inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
+        Inboxes.Message message = entity.mailboxFirst && !entity.mailbox.isEmpty() ? null : nextStored(entity);
         if (!leader.accepting()) {
             return null;
         }
@@ -205,6 +201,21 @@ final class EntityWorker implements PartWorker {
         entity.mailboxFirst = false;
         entity.bestEffortRunning += job == null ? 0 : 1;
         return job;
+    }
+
+    /**
+     * Needs the lock: a message leaves {@code delivering} only after its outcome is in the state. This must not throw,
+     * or a call that is already in the mailbox would be reported as refused, be sent again, and run twice.
+     */
+    private Inboxes.@Nullable Message nextStored(Activation entity) {
+        boolean inOrder = entity.type().concurrency() == 1;
+        try {
+            return leader.<Inboxes.@Nullable Message>read(
+                    inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> entity.address() + " waits for the next scan after " + e.getMessage());
+            return null;
+        }
     }
 
     private void work(Activation entity, Activation.Job first) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
+import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.base.Driver;
@@ -146,7 +147,7 @@ final class Shards {
                 .toList());
         try {
             while (true) {
-                T found = this.<@Nullable T>local(id, query);
+                T found = unlessBusy(id, query);
                 Duration left = Waits.left(host, deadline);
                 if (found != null || !left.isPositive()) {
                     return Optional.ofNullable(found);
@@ -159,6 +160,15 @@ final class Shards {
                     (same, all) -> all.size() == 1
                             ? null
                             : all.stream().filter(each -> !each.equals(wakeup)).toList());
+        }
+    }
+
+    /** A replica that loads a snapshot may not be readable for longer than {@code muster.read.timeout}. */
+    private <T> @Nullable T unlessBusy(ShardId id, Function<ShardState, @Nullable T> query) {
+        try {
+            return this.<@Nullable T>local(id, query);
+        } catch (ReadTimeoutException e) {
+            return null;
         }
     }
 
