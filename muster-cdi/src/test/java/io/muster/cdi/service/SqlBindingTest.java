@@ -1,0 +1,98 @@
+package io.muster.cdi.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Container;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.Rpc;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SqlBindingTest {
+    @TempDir
+    Path directory;
+
+    interface Ledger {
+        @Rpc(persisted = true, sql = true)
+        default void book() {}
+    }
+
+    @ClusterEntity
+    static class LedgerEntity implements Ledger {}
+
+    /** Two databases that are down, and note which one was asked for a connection. */
+    @ApplicationScoped
+    static class Databases {
+        private final CompletableFuture<String> asked = new CompletableFuture<>();
+
+        @Inject
+        Entities<Ledger> ledgers;
+
+        @Produces
+        @Named("orders")
+        DataSource orders() {
+            return down("orders");
+        }
+
+        @Produces
+        @Named("reports")
+        DataSource reports() {
+            return down("reports");
+        }
+
+        private DataSource down(String name) {
+            return (DataSource) Proxy.newProxyInstance(
+                    Databases.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
+                        if (method.getDeclaringClass() == Object.class) {
+                            return method.invoke(name, arguments);
+                        }
+                        asked.complete(name);
+                        throw new SQLException(name + " is down");
+                    });
+        }
+
+        CompletableFuture<String> book() {
+            ledgers.ref("1").tell(Ledger::book);
+            return asked;
+        }
+    }
+
+    private Container start(String database) {
+        return Container.with(
+                Map.of(
+                        "muster.shards",
+                        "1",
+                        "muster.sql.data-source",
+                        database,
+                        "muster.data.dir",
+                        directory.toString()),
+                LedgerEntity.class,
+                Databases.class);
+    }
+
+    @Test
+    void anUnknownNameFailsTheStartAndAKnownOneSelectsItsDatabase() throws Exception {
+        String message =
+                assertThrows(RuntimeException.class, () -> start("order")).getMessage();
+        assertTrue(message.contains("there is no DataSource bean with @Named(\"order\")"), message);
+
+        // The failed start has released the data directory.
+        try (Container container = start("reports")) {
+            assertEquals("reports", container.get(Databases.class).book().get(30, TimeUnit.SECONDS));
+        }
+    }
+}
