@@ -8,20 +8,30 @@ import io.helidon.microprofile.scheduling.Scheduled;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.ProcessCluster;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Initialized;
+import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Helidon's own scheduler fires on all three processes, and the methods run on one. */
+/**
+ * Methods with Helidon's annotations are called on all three processes, and run on one.
+ *
+ * <p>A timer of the test makes the calls. Helidon's scheduler 4.1.6 does not start on Helidon 4.3, which has removed
+ * {@code Prototype.ConfiguredBuilder}.
+ */
 @Tag("deep")
 class AdoptedSchedulesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -44,6 +54,23 @@ class AdoptedSchedulesIT {
         @FixedRate(1)
         public void rate() {
             sink.send(Sink.Effect.of("run", "rate", 0, 0));
+        }
+    }
+
+    /** Calls the methods through the bean's client proxy. */
+    @ApplicationScoped
+    public static class Timer {
+        void start(@Observes @Initialized(ApplicationScoped.class) Object event, Legacy legacy) {
+            var unused = Executors.newSingleThreadScheduledExecutor(
+                            Thread.ofVirtual().factory())
+                    .scheduleAtFixedRate(
+                            () -> {
+                                legacy.cron();
+                                legacy.rate();
+                            },
+                            0,
+                            500,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
@@ -83,16 +110,19 @@ class AdoptedSchedulesIT {
 
     private List<String> command(TestSink sink) throws IOException {
         Path beans = directory.resolve("beans");
-        for (Class<?> type : List.of(Legacy.class, AdoptedSchedulesIT.class)) {
+        for (Class<?> type :
+                List.of(Legacy.class, Timer.class, AdoptedSchedulesIT.class, Scheduled.class, FixedRate.class)) {
             String file = type.getName().replace('.', '/') + ".class";
             Files.createDirectories(beans.resolve(file).getParent());
-            Files.copy(Path.of("target/test-classes", file), beans.resolve(file));
+            try (InputStream bytes = type.getResourceAsStream("/" + file)) {
+                Files.copy(bytes, beans.resolve(file));
+            }
         }
         Files.writeString(Files.createDirectories(beans.resolve("META-INF")).resolve("beans.xml"), "");
         List<String> path = new ArrayList<>(List.of(
                 Path.of("target/muster-helidon-example.jar").toAbsolutePath().toString(), beans.toString()));
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(jar -> jar.matches(".*(scheduling|cron-utils|slf4j-api)[^/]*\\.jar"))
+                .filter(jar -> jar.matches(".*helidon-scheduling[^/]*\\.jar"))
                 .forEach(path::add);
         List<String> command = new ArrayList<>(ProcessCluster.javaJar(
                 Path.of(path.getFirst()), "-XX:TieredStopAtLevel=1", sink.option(), "-Dmuster.scheduling.adopt=yes"));
