@@ -1,31 +1,30 @@
 package io.muster.bench;
 
-import io.muster.Group;
-import io.muster.MusterNode;
-import io.muster.WriteOptions;
-import io.muster.service.Service;
-import io.muster.service.Services;
+import io.muster.LargeMap;
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Write;
 import io.muster.service.entity.Entities;
-import io.muster.service.entity.EntityType;
+import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.Rpc;
-import io.muster.testing.proxy.FreePort;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares persisted entity calls with plain writes on three nodes in one process, in interleaved rounds.
+ * Compares persisted entity calls with the writes of a replicated bean, in interleaved rounds.
  *
  * <p>Arguments: a directory for the data, then optionally the number of rounds and the seconds of each.
  */
@@ -39,6 +38,48 @@ public final class EntityBenchmark {
         /** Adds to the sum and returns it. */
         @Rpc(persisted = true)
         long add(long value);
+    }
+
+    @ClusterEntity(name = "sum")
+    static class SumEntity implements Sum {
+        private final EntityContext self;
+
+        @Inject
+        SumEntity(EntityContext self) {
+            this.self = self;
+        }
+
+        @Override
+        public long add(long value) {
+            long sum = self.state(Long.class).orElse(0L) + value;
+            self.save(sum);
+            return sum;
+        }
+    }
+
+    /** The baseline: a bean that does what the entities do. */
+    @Replicated
+    public static class Plain {
+        private final Map<String, Long> sums = new LargeMap<>();
+
+        /** Called by the container. */
+        public Plain() {}
+
+        /** Adds to a sum and returns it. */
+        @Write
+        public long add(String id, long value) {
+            return sums.merge(id, value, Long::sum);
+        }
+    }
+
+    @Dependent
+    static class Client {
+        final Entities<Sum> sums;
+
+        @Inject
+        Client(Entities<Sum> sums) {
+            this.sums = sums;
+        }
     }
 
     private EntityBenchmark() {}
@@ -56,54 +97,25 @@ public final class EntityBenchmark {
         Path root = Path.of(arguments[0], "entities-" + System.currentTimeMillis());
         int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 7;
         Duration length = Duration.ofSeconds(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3);
-        List<FreePort> ports = Stream.generate(FreePort::lease).limit(3).toList();
-        List<Services> nodes = start(root, ports);
-        try {
-            compare(nodes, rounds, length);
-        } finally {
-            nodes.forEach(Services::close);
-            ports.forEach(FreePort::close);
+        try (BeanCluster cluster = new BeanCluster(root, Plain.class, SumEntity.class, Client.class)) {
+            compare(cluster.all(Client.class), cluster.all(Plain.class), rounds, length);
         }
     }
 
-    private static List<Services> start(Path root, List<FreePort> ports) {
-        String secret = UUID.randomUUID().toString();
-        String peers = IntStream.range(0, 3)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i).number())
-                .collect(Collectors.joining(","));
-        return IntStream.range(0, 3)
-                .mapToObj(i -> Services.start(
-                        MusterNode.builder()
-                                .nodeId("n" + i)
-                                .host("127.0.0.1")
-                                .port(ports.get(i).number())
-                                .peers(peers)
-                                .dataDirectory(root.resolve("n" + i))
-                                .property("muster.auth.secret", secret)
-                                .handler(MusterNode.DEFAULT_GROUP, (command, context) -> command),
-                        Service.ENTITIES))
-                .toList();
-    }
-
-    private static void compare(List<Services> nodes, int rounds, Duration length) {
-        EntityType<Sum> type = EntityType.<Sum>builder("sum", Sum.class, self -> value -> {
-                    long sum = self.state(Long.class).orElse(0L) + value;
-                    self.save(sum);
-                    return sum;
-                })
-                .build();
-        List<Entities<Sum>> sums =
-                nodes.stream().map(node -> node.entities().register(type)).toList();
+    private static void compare(List<Client> clients, List<Plain> beans, int rounds, Duration length) {
         // In both cases the callers are spread over the nodes, as behind a load balancer.
         IntFunction<Runnable> entity = caller -> {
-            Sum sum = sums.get(caller % 3).ref("sum-" + caller).timeout(TIMEOUT).client();
+            Sum sum = clients.get(caller % 3)
+                    .sums
+                    .ref("sum-" + caller)
+                    .timeout(TIMEOUT)
+                    .client();
             return () -> sum.add(1);
         };
         IntFunction<Runnable> plain = caller -> {
-            Group group = nodes.get(caller % 3).node().group(MusterNode.DEFAULT_GROUP);
-            return () -> {
-                var unused = group.call(new byte[Long.BYTES], WriteOptions.of(TIMEOUT));
-            };
+            Plain bean = beans.get(caller % 3);
+            String id = "sum-" + caller;
+            return () -> bean.add(id, 1);
         };
         // The warm-up also outlasts the balancing of the shards.
         load(entity, Duration.ofSeconds(20));
@@ -118,7 +130,7 @@ public final class EntityBenchmark {
             ratios.add((double) calls / writes);
             System.out.printf(
                     Locale.ROOT,
-                    "round %d: %d persisted calls, %d plain writes, ratio %.3f%n",
+                    "round %d: %d persisted calls, %d bean writes, ratio %.3f%n",
                     round,
                     calls,
                     writes,
@@ -126,7 +138,7 @@ public final class EntityBenchmark {
         }
         ratios.sort(null);
         System.out.printf(
-                Locale.ROOT, "median persisted / plain = %.3f, target %.2f%n", ratios.get((rounds - 1) / 2), TARGET);
+                Locale.ROOT, "median persisted / bean = %.3f, target %.2f%n", ratios.get((rounds - 1) / 2), TARGET);
     }
 
     private static long load(IntFunction<Runnable> callers, Duration length) {
