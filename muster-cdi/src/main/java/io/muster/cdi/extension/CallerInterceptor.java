@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_BEFORE)
 class CallerInterceptor {
-    private final MusterExtension extension;
+    private final MusterLifecycle lifecycle;
 
     @Inject
-    CallerInterceptor(MusterExtension extension) {
-        this.extension = extension;
+    CallerInterceptor(MusterLifecycle lifecycle) {
+        this.lifecycle = lifecycle;
     }
 
     @AroundInvoke
     @Nullable
     Object note(InvocationContext call) throws Exception {
-        CallerContext.note(call, extension.sessions().current());
+        CallerContext.note(call, lifecycle.sessions().current());
         return call.proceed();
     }
 }

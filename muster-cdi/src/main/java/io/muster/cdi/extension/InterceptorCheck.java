@@ -3,6 +3,7 @@ package io.muster.cdi.extension;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.validation.MethodTable;
+import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanAttributes;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Reports decorators and interceptors that would silently never run (problems 1008, 1016 and 1017). An interceptor is
@@ -78,14 +80,36 @@ final class InterceptorCheck {
 
     /** A container decorates only what it makes itself. */
     void checkDecorators(ReplicatedBean<?> bean) {
-        BeanAttributes<?> declared = container.createBeanAttributes(bean.type());
-        Annotation[] qualifiers = declared.getQualifiers().toArray(Annotation[]::new);
-        for (Decorator<?> decorator : container.resolveDecorators(declared.getTypes(), qualifiers)) {
+        for (Decorator<?> decorator : decorators(bean)) {
             problems.error(
                     1008,
                     bean.javaClass().getSimpleName(),
                     "is decorated by " + decorator.getBeanClass().getSimpleName()
                             + ", but decorators do not apply to replicated beans. Use an interceptor");
+        }
+    }
+
+    /** A CDI Lite container has no attributes for a type, but it has made the class a bean itself. */
+    private List<Decorator<?>> decorators(ReplicatedBean<?> bean) {
+        BeanAttributes<?> declared;
+        try {
+            declared = container.createBeanAttributes(bean.type());
+        } catch (UnsupportedOperationException lite) {
+            declared = container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
+                    .filter(each -> each.getBeanClass() == bean.javaClass())
+                    .findFirst()
+                    .orElseThrow();
+        }
+        return container.resolveDecorators(
+                declared.getTypes(), declared.getQualifiers().toArray(Annotation[]::new));
+    }
+
+    /** Only a CDI Full container can define an annotation otherwise than its source does. */
+    private static Set<Annotation> definition(Class<? extends Annotation> type, Supplier<Set<Annotation>> ofContainer) {
+        try {
+            return ofContainer.get();
+        } catch (UnsupportedOperationException lite) {
+            return Set.of(type.getAnnotations());
         }
     }
 
@@ -127,10 +151,10 @@ final class InterceptorCheck {
             if (container.isInterceptorBinding(type)) {
                 boolean added = !annotation.equals(bindings.put(type, annotation));
                 if (added) {
-                    collect(container.getInterceptorBindingDefinition(type), bindings);
+                    collect(definition(type, () -> container.getInterceptorBindingDefinition(type)), bindings);
                 }
             } else if (container.isStereotype(type)) {
-                collect(container.getStereotypeDefinition(type), bindings);
+                collect(definition(type, () -> container.getStereotypeDefinition(type)), bindings);
             }
         }
     }

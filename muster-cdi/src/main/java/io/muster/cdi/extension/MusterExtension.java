@@ -1,11 +1,6 @@
 package io.muster.cdi.extension;
 
-import io.muster.ApplyContext;
-import io.muster.MusterConfig;
 import io.muster.MusterNode;
-import io.muster.cdi.Cluster;
-import io.muster.cdi.Deterministic;
-import io.muster.cdi.Leadership;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
@@ -13,18 +8,15 @@ import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Stereotypes;
-import io.muster.cdi.extension.replica.DeterministicSources;
-import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.routing.CallerSessions;
-import io.muster.cdi.extension.routing.RequestSession;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
+import io.muster.cdi.service.Adopted;
 import io.muster.cdi.service.ServiceDeployment;
-import io.muster.read.ClientSession;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
-import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Stereotype;
@@ -42,13 +34,10 @@ import jakarta.enterprise.inject.spi.WithAnnotations;
 import jakarta.interceptor.Interceptor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Clock;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -78,16 +67,40 @@ public class MusterExtension implements Extension {
 
     void addInternals(@Observes BeforeBeanDiscovery event) {
         event.addInterceptorBinding(Routed.class);
-        ServiceDiscovery.addInternals(event);
-        event.addAnnotatedType(CallerInterceptor.class, "muster." + CallerInterceptor.class.getSimpleName());
-        event.addAnnotatedType(RouterInterceptor.class, "muster." + RouterInterceptor.class.getSimpleName());
-        for (Class<?> type : OptionalBeans.present()) {
-            event.addAnnotatedType(type, "muster." + type.getSimpleName());
-        }
+
+        event.addInterceptorBinding(Adopted.class);
+        beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
     }
 
-    <T> void adopt(@Observes ProcessAnnotatedType<T> event) {
+    /** Returns Muster's own beans and interceptors, which either front end adds. */
+    public static List<Class<?>> beans() {
+        List<Class<?>> beans =
+                new ArrayList<>(List.of(CallerInterceptor.class, RouterInterceptor.class, NodeProducers.class));
+        beans.addAll(ServiceDeployment.beans());
+        beans.addAll(OptionalBeans.present());
+        return beans;
+    }
+
+    /** Returns whether a class is one of Muster's own beans whose API is not on the class path. */
+    public static boolean lacksApi(String className) {
+        return OptionalBeans.isAbsent(className);
+    }
+
+    /** Returns the groups that need a readiness check of their own: all but the default group, or else the first. */
+    public static List<String> furtherGroups(Collection<String> groups) {
+        List<String> others = new ArrayList<>(groups);
+        if (!others.remove(MusterNode.DEFAULT_GROUP) && !others.isEmpty()) {
+            others.removeFirst();
+        }
+        return others;
+    }
+
+    <T> void prepare(@Observes ProcessAnnotatedType<T> event) {
         services.adopt(event);
+        // A jar that was merged with Muster's may not exclude the other front end.
+        if (event.getAnnotatedType().getJavaClass().getName().startsWith("io.muster.cdi.extension.lite.")) {
+            event.veto();
+        }
     }
 
     void collectBean(@Observes ProcessManagedBean<?> event) {
@@ -145,50 +158,25 @@ public class MusterExtension implements Extension {
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDefinitionError);
         if (deployment.isPresent()) {
-            MusterLifecycle made = new MusterLifecycle(deployment.get(), used.orElseThrow(), container);
+            MusterLifecycle made = new MusterLifecycle(
+                    deployment.get(),
+                    used.orElseThrow(),
+                    container,
+                    InjectionTargets.of(container),
+                    CallerSessions.withoutBean());
             lifecycle = made;
             Facade facade = new Facade(container);
             for (ReplicatedBean<?> bean : deployment.get().beans()) {
                 SyntheticBeans.add(event, container, bean, made, facade);
             }
-            addInjectables(event, made);
+            event.<MusterLifecycle>addBean()
+                    .beanClass(NodeProducers.class)
+                    .types(MusterLifecycle.class, Object.class)
+                    .createWith(context -> made);
             ServiceDiscovery.addNamedBeans(event, used.orElseThrow());
-            OptionalBeans.addGroups(event, deployment.get().byGroup().keySet());
+            OptionalBeans.addGroups(
+                    event, furtherGroups(deployment.get().byGroup().keySet()));
         }
-    }
-
-    private static void addInjectables(AfterBeanDiscovery event, MusterLifecycle lifecycle) {
-        Supplier<MusterNode> node = () -> lifecycle.running().node();
-        event.<Cluster>addBean()
-                .types(Cluster.class, Object.class)
-                .scope(ApplicationScoped.class)
-                .createWith(context -> new ClusterView.NodeCluster(node));
-        event.<Leadership>addBean()
-                .types(Leadership.class, Object.class)
-                .scope(ApplicationScoped.class)
-                .createWith(context -> new ClusterView.NodeLeadership(node, null));
-        event.<CallerSessions>addBean()
-                .types(ClientSession.class, RequestSession.class, Object.class)
-                .scope(ApplicationScoped.class)
-                .createWith(context -> lifecycle.sessions());
-        event.<MusterConfig>addBean()
-                .types(MusterConfig.class, Object.class)
-                .scope(Dependent.class)
-                .createWith(context -> lifecycle.deployment().config());
-        event.<ApplyContext>addBean()
-                .types(ApplyContext.class, Object.class)
-                .scope(Dependent.class)
-                .createWith(context -> new DeterministicSources.CurrentContext());
-        event.<Clock>addBean()
-                .types(Clock.class, InstantSource.class, Object.class)
-                .qualifiers(Deterministic.Literal.INSTANCE)
-                .scope(Dependent.class)
-                .createWith(context -> new DeterministicSources.LogClock());
-        event.<RandomGenerator>addBean()
-                .types(RandomGenerator.class, Object.class)
-                .qualifiers(Deterministic.Literal.INSTANCE)
-                .scope(Dependent.class)
-                .createWith(context -> new DeterministicSources.LogRandom());
     }
 
     void validate(@Observes AfterDeploymentValidation event, BeanManager container) {
@@ -196,19 +184,8 @@ public class MusterExtension implements Extension {
         if (known == null) {
             return;
         }
-        Deployment deployment = known.deployment();
         Problems problems = new Problems();
-        InterceptorCheck check = new InterceptorCheck(container, interceptors, problems);
-        for (ReplicatedBean<?> bean : deployment.beans()) {
-            check.check(bean);
-            check.checkDecorators(bean);
-            try {
-                ReplicaInstances.validate(bean, container, deployment.byClass(), problems);
-            } catch (RuntimeException e) {
-                event.addDeploymentProblem(e);
-            }
-        }
-        StorageLookup.check(container, problems);
+        known.validate(container, interceptors, problems, event::addDeploymentProblem);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDeploymentProblem);
     }
@@ -244,23 +221,5 @@ public class MusterExtension implements Extension {
         if (known != null) {
             known.stop();
         }
-    }
-
-    /** Whose calls are whose. */
-    CallerSessions sessions() {
-        MusterLifecycle known = lifecycle;
-        if (known == null) {
-            throw new IllegalStateException("the deployment was rejected");
-        }
-        return known.sessions();
-    }
-
-    /** What calls need. Package-private callers only; a method, since a proxy has no fields. */
-    MusterLifecycle.Running running() {
-        MusterLifecycle known = lifecycle;
-        if (known == null) {
-            throw new IllegalStateException("the deployment was rejected");
-        }
-        return known.running();
     }
 }

@@ -5,20 +5,28 @@ import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
+import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.service.ServiceDeployment;
+import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
+import jakarta.enterprise.context.spi.Contextual;
+import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +36,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Startup does not wait for a leader. Some runtimes open HTTP later in the same event, and the probes must be
  * reachable to report what the node is waiting for.
  */
-final class MusterLifecycle {
+public final class MusterLifecycle {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Deployment deployment;
     private final ServiceDeployment services;
+    private final InjectionTargets targets;
     private final CallerSessions sessions;
     private final PublishedEvents published = new PublishedEvents();
     private volatile @Nullable ReplicaInstances instances;
@@ -47,18 +56,53 @@ final class MusterLifecycle {
      */
     record Running(MusterNode node, CallRouter router) {}
 
-    MusterLifecycle(Deployment deployment, ServiceDeployment services, BeanManager container) {
+    public MusterLifecycle(
+            Deployment deployment,
+            ServiceDeployment services,
+            BeanManager container,
+            InjectionTargets targets,
+            Contextual<? extends Supplier<ClientSession>> requestSession) {
+        this.targets = targets;
         this.services = services;
         this.deployment = deployment;
-        this.sessions = new CallerSessions(container, () -> running().node());
+        this.sessions =
+                new CallerSessions(container, requestSession, () -> running().node());
+    }
+
+    /**
+     * Runs the checks that need bean resolution.
+     *
+     * @param interceptors those that only a {@code beans.xml} can enable
+     * @param onFailure receives the container's own exceptions about injection points
+     */
+    public void validate(
+            BeanManager container,
+            List<AnnotatedType<?>> interceptors,
+            Problems problems,
+            Consumer<RuntimeException> onFailure) {
+        InterceptorCheck check = new InterceptorCheck(container, interceptors, problems);
+        for (ReplicatedBean<?> bean : deployment.beans()) {
+            check.check(bean);
+            check.checkDecorators(bean);
+            try {
+                ReplicaInstances.validate(bean, container, targets, deployment.byClass(), problems);
+            } catch (RuntimeException e) {
+                onFailure.accept(e);
+            }
+        }
+        StorageLookup.check(container, problems);
+    }
+
+    public ServiceDeployment services() {
+        return services;
     }
 
     /** Makes the plain instances and starts the node. Does nothing the second time. */
-    synchronized void start(BeanManager container) {
+    public synchronized void start(BeanManager container) {
         if (running != null || phase != ClusterStatus.Phase.STARTING) {
             return;
         }
-        ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, deployment.byClass());
+        ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, targets, deployment.byClass());
         instances = plain;
         plain.inject();
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
@@ -86,7 +130,7 @@ final class MusterLifecycle {
     }
 
     /** Starts singletons, schedules and other background work of the services. */
-    synchronized void startServices(BeanManager container) {
+    public synchronized void startServices(BeanManager container) {
         if (running != null) {
             services.start(container);
         }
@@ -119,7 +163,7 @@ final class MusterLifecycle {
     }
 
     /** Stops the node, then ends the plain instances. Does nothing the second time, or if nothing was started. */
-    synchronized void stop() {
+    public synchronized void stop() {
         phase = ClusterStatus.Phase.STOPPING;
         Running known = running;
         if (known != null) {

@@ -1,6 +1,5 @@
 package io.muster.cdi.extension;
 
-import io.muster.MusterNode;
 import io.muster.cdi.health.GroupChecks;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import java.util.ArrayList;
@@ -52,14 +51,13 @@ final class OptionalBeans {
 
     /** Adds what there is one of for each group, where its API is there. */
     static void addGroups(AfterBeanDiscovery event, Collection<String> groups) {
-        List<String> others = new ArrayList<>(groups);
-        if (!others.remove(MusterNode.DEFAULT_GROUP) && !others.isEmpty()) {
-            // without a default group the first one is the main group, as for Cluster.status()
-            others.remove(0);
-        }
         if (isPresent(HEALTH)) {
-            GroupChecks.add(event, others);
+            GroupChecks.add(event, groups);
         }
+    }
+
+    static boolean isAbsent(String bean) {
+        return BY_API.entrySet().stream().anyMatch(api -> api.getValue().contains(bean) && !isPresent(api.getKey()));
     }
 
     private static boolean isPresent(String api) {

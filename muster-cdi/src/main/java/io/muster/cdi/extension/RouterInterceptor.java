@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_AFTER + 900)
 class RouterInterceptor {
-    private final MusterExtension extension;
+    private final MusterLifecycle lifecycle;
 
     @Inject
-    RouterInterceptor(MusterExtension extension) {
-        this.extension = extension;
+    RouterInterceptor(MusterLifecycle lifecycle) {
+        this.lifecycle = lifecycle;
     }
 
     @AroundInvoke
@@ -30,7 +30,7 @@ class RouterInterceptor {
     Object route(InvocationContext call) throws Exception {
         CallRouter router;
         try {
-            router = extension.running().router();
+            router = lifecycle.running().router();
         } catch (NotReadyException e) {
             throw WriteInvocation.notReached(call, e);
         }

@@ -10,7 +10,6 @@ import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
-import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
 import java.util.Optional;
 import java.util.Set;
@@ -25,11 +24,6 @@ final class ServiceDiscovery {
     private final Set<Class<?>> beans = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
     private @Nullable Boolean adopts;
-
-    static void addInternals(BeforeBeanDiscovery event) {
-        event.addInterceptorBinding(Adopted.class);
-        ServiceDeployment.beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
-    }
 
     static void addNamedBeans(AfterBeanDiscovery event, ServiceDeployment services) {
         services.namedBeans().forEach((bean, instance) -> event.addBean()

@@ -24,7 +24,7 @@ public class MissingExtensionInterceptor {
                 + call.getMethod().getDeclaringClass().getSimpleName() + "."
                 + call.getMethod().getName()
                 + " belongs to a @Replicated bean, but Muster's CDI extension is not running, so nothing would be"
-                + " replicated. Use a CDI Full container. In a shaded jar, merge the files"
+                + " replicated. In a shaded jar, merge the files"
                 + " META-INF/services/jakarta.enterprise.inject.spi.Extension");
     }
 }

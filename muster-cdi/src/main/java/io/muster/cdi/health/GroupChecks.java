@@ -3,6 +3,11 @@ package io.muster.cdi.health;
 import io.muster.cdi.Cluster;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.build.compatible.spi.Parameters;
+import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
+import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
+import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import java.util.Collection;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -30,6 +35,37 @@ public final class GroupChecks {
                         Cluster cluster = instances.select(Cluster.class).get();
                         return new GroupReadiness("muster-" + group, () -> cluster.glance(group));
                     });
+        }
+    }
+
+    /**
+     * Adds a check for each of these groups at build time.
+     *
+     * @param components takes the beans
+     * @param groups names of groups without the main one
+     */
+    public static void add(SyntheticComponents components, Collection<String> groups) {
+        for (String group : groups) {
+            components
+                    .addBean(HealthCheck.class)
+                    .type(HealthCheck.class)
+                    .qualifier(Readiness.class)
+                    .qualifier(NamedLiteral.of("muster-readiness-" + group))
+                    .withParam("group", group)
+                    .createWith(Creator.class);
+        }
+    }
+
+    /** Creates the check of one group. */
+    public static final class Creator implements SyntheticBeanCreator<HealthCheck> {
+        /** Called by the container. */
+        public Creator() {}
+
+        @Override
+        public HealthCheck create(Instance<Object> lookup, Parameters parameters) {
+            String group = parameters.get("group", String.class);
+            Cluster cluster = lookup.select(Cluster.class).get();
+            return new GroupReadiness("muster-" + group, () -> cluster.glance(group));
         }
     }
 }

@@ -26,11 +26,14 @@ public final class ReplicaInstances {
     private final Map<ReplicatedBean<?>, Made<?>> made = new LinkedHashMap<>();
     private final IdentityHashMap<Object, ReplicatedBean<?>> byInstance = new IdentityHashMap<>();
 
+    private final Map<Class<?>, Object> byClass = new HashMap<>();
+
     /** An instance and the container objects needed to destroy it. */
     private record Made<T>(
             InjectionTarget<T> target, CreationalContext<T> context, T instance, Map<Field, Class<?>> neighbours) {
-        static <T> Made<T> of(ReplicatedBean<T> bean, UninterceptedType<T> view, BeanManager container) {
-            InjectionTarget<T> target = targetOf(view, container);
+        static <T> Made<T> of(
+                ReplicatedBean<T> bean, UninterceptedType<T> view, BeanManager container, InjectionTargets targets) {
+            InjectionTarget<T> target = targets.of(view);
             CreationalContext<T> context = container.createCreationalContext(null);
             T instance = target.produce(context);
             if (instance.getClass() != bean.javaClass()) {
@@ -66,21 +69,24 @@ public final class ReplicaInstances {
 
     /** Makes all instances, so that they can be injected into each other by {@link #inject()}. */
     public ReplicaInstances(
-            Collection<ReplicatedBean<?>> beans, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all) {
+            Collection<ReplicatedBean<?>> beans,
+            BeanManager container,
+            InjectionTargets targets,
+            Map<Class<?>, ReplicatedBean<?>> all) {
         for (ReplicatedBean<?> bean : beans) {
-            make(bean, container, all);
+            make(bean, container, targets, all);
         }
     }
 
-    private <T> void make(ReplicatedBean<T> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all) {
-        Made<T> one = Made.of(bean, new UninterceptedType<>(bean.type(), container, all.keySet()), container);
+    private <T> void make(
+            ReplicatedBean<T> bean,
+            BeanManager container,
+            InjectionTargets targets,
+            Map<Class<?>, ReplicatedBean<?>> all) {
+        Made<T> one = Made.of(bean, new UninterceptedType<>(bean.type(), container, all.keySet()), container, targets);
         made.put(bean, one);
         byInstance.put(one.instance(), bean);
-    }
-
-    /** How the container fills a plain instance of the bean. */
-    private static <T> InjectionTarget<T> targetOf(UninterceptedType<T> view, BeanManager container) {
-        return container.getInjectionTargetFactory(view).createInjectionTarget(null);
+        byClass.put(bean.javaClass(), one.instance());
     }
 
     /**
@@ -88,21 +94,23 @@ public final class ReplicaInstances {
      * come in under another type than their class, an interface say, come in as they must.
      */
     public static void validate(
-            ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
+            ReplicatedBean<?> bean,
+            BeanManager container,
+            InjectionTargets targets,
+            Map<Class<?>, ReplicatedBean<?>> all,
+            Problems problems) {
         InjectionCheck check = new InjectionCheck(bean, container, all, problems);
         UninterceptedType<?> view = new UninterceptedType<>(bean.type(), container, all.keySet());
         view.neighbours().forEach((field, type) -> check.check(field, type));
-        for (InjectionPoint point : targetOf(view, container).getInjectionPoints()) {
-            container.validate(point);
+        for (InjectionPoint point : targets.of(view).getInjectionPoints()) {
+            targets.validate(point);
             check.check(point);
         }
     }
 
     /** Fills all instances, and runs their {@code @PostConstruct} when each of them may call all others. */
     public void inject() {
-        Map<Class<?>, Object> all = new HashMap<>();
-        made.forEach((bean, one) -> all.put(bean.javaClass(), one.instance()));
-        made.values().forEach(one -> one.inject(all));
+        made.values().forEach(one -> one.inject(byClass));
         made.values().forEach(Made::ready);
     }
 
@@ -127,6 +135,11 @@ public final class ReplicaInstances {
         return made.keySet().stream()
                 .filter(other -> types.contains(other.javaClass()))
                 .toList();
+    }
+
+    /** Returns the replica instance behind a facade that the container made as a direct subclass, or null. */
+    public @Nullable Object behind(Object facade) {
+        return byClass.get(facade.getClass().getSuperclass());
     }
 
     /** The bean that an object is the plain instance of; null if it is none. */

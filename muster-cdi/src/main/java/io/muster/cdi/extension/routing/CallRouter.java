@@ -58,6 +58,10 @@ public final class CallRouter {
 
     public @Nullable Object route(InvocationContext call) throws Exception {
         ReplicatedBean<?> bean = instances.beanOf(call.getTarget());
+        Object replica = bean == null ? instances.behind(call.getTarget()) : null;
+        if (replica != null) {
+            return route(new ReplicaCall(call, replica));
+        }
         BeanMethod method = bean == null ? null : bean.method(call.getMethod());
         if (bean == null || method == null) {
             return call.proceed();

@@ -19,25 +19,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerSessions implements ClientSession, RequestSession {
     /** Lives in the request context without being a bean. */
-    private static final class OfRequest implements Contextual<ClientSession> {
+    private static final class OfRequest implements Contextual<Supplier<ClientSession>> {
         @Override
-        public ClientSession create(CreationalContext<ClientSession> context) {
-            return ClientSession.begin();
+        public Supplier<ClientSession> create(CreationalContext<Supplier<ClientSession>> context) {
+            ClientSession session = ClientSession.begin();
+            return () -> session;
         }
 
         @Override
-        public void destroy(ClientSession session, CreationalContext<ClientSession> context) {
+        public void destroy(Supplier<ClientSession> session, CreationalContext<Supplier<ClientSession>> context) {
             context.release();
         }
     }
 
-    private final OfRequest ofRequest = new OfRequest();
+    private final Contextual<? extends Supplier<ClientSession>> ofRequest;
     private final ClientSession shared = ClientSession.begin();
     private final BeanManager container;
     private final RequestContexts requests;
     private final Supplier<MusterNode> node;
 
-    public CallerSessions(BeanManager container, Supplier<MusterNode> node) {
+    /** Returns a holder of the request's session for containers whose contexts accept any contextual. */
+    public static Contextual<Supplier<ClientSession>> withoutBean() {
+        return new OfRequest();
+    }
+
+    public CallerSessions(
+            BeanManager container, Contextual<? extends Supplier<ClientSession>> ofRequest, Supplier<MusterNode> node) {
+        this.ofRequest = ofRequest;
         this.container = container;
         this.requests = new RequestContexts(container);
         this.node = node;
@@ -51,11 +59,12 @@ public final class CallerSessions implements ClientSession, RequestSession {
 
     private @Nullable ClientSession own() {
         Context request = requests.current();
-        if (request == null) {
-            return null;
-        }
-        ClientSession known = request.get(ofRequest);
-        return known == null ? request.get(ofRequest, container.createCreationalContext(ofRequest)) : known;
+        return request == null ? null : in(request, ofRequest).get();
+    }
+
+    private <T> T in(Context request, Contextual<T> holder) {
+        T known = request.get(holder);
+        return known == null ? request.get(holder, container.createCreationalContext(holder)) : known;
     }
 
     @Override

@@ -160,7 +160,8 @@ class BeanStateTest {
             Deployment deployment = new DeploymentReader(manager, config, new Problems())
                     .read(types, List.of())
                     .orElseThrow();
-            ReplicaInstances plain = new ReplicaInstances(deployment.beans(), manager, deployment.byClass());
+            ReplicaInstances plain = new ReplicaInstances(
+                    deployment.beans(), manager, InjectionTargets.of(manager), deployment.byClass());
             plain.inject();
             CommandTable table = new CommandTable("default", deployment.beans());
             return new Replica(

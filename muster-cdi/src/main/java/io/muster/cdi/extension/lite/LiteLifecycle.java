@@ -1,0 +1,112 @@
+package io.muster.cdi.extension.lite;
+
+import io.muster.cdi.extension.MusterLifecycle;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.service.ServiceDeployment;
+import jakarta.annotation.PreDestroy;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
+import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.spi.AnnotatedType;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import jakarta.interceptor.Interceptor;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the recorded classes, and starts and stops the node with the application. */
+@Singleton
+public class LiteLifecycle {
+    private static final Logger LOG = System.getLogger("io.muster.cdi");
+
+    private final BeanManager container;
+    private final LiteApplication application;
+    private @Nullable MusterLifecycle lifecycle;
+
+    @Inject
+    LiteLifecycle(BeanManager container, LiteApplication application) {
+        this.container = container;
+        this.application = application;
+    }
+
+    @Produces
+    @Singleton
+    synchronized MusterLifecycle lifecycle() {
+        if (lifecycle == null) {
+            lifecycle = deploy();
+        }
+        return lifecycle;
+    }
+
+    @SuppressWarnings("unchecked") // the bean is resolved by this class
+    private MusterLifecycle deploy() {
+        List<AnnotatedType<?>> replicated = new ArrayList<>();
+        List<AnnotatedType<?>> bystanders = new ArrayList<>();
+        for (Class<?> type : application.classes()) {
+            (Stereotypes.isReplicated(type) ? replicated : bystanders).add(new ReflectedType<>(type, container));
+        }
+        Problems problems = new Problems();
+        Config config = ConfigProvider.getConfig();
+        Optional<MusterLifecycle> made = new DeploymentReader(container, config, problems)
+                .read(replicated, bystanders)
+                .map(deployment -> new MusterLifecycle(
+                        deployment,
+                        ServiceDeployment.inspect(
+                                application.classes(),
+                                application.classes(),
+                                deployment.config(),
+                                key -> config.getOptionalValue(key, String.class),
+                                problems),
+                        container,
+                        new ReflectedTargets(container),
+                        (Bean<RequestState>) container.resolve(container.getBeans(RequestState.class))));
+        made.ifPresent(checked -> checked.validate(container, List.of(), problems, failure -> {
+            throw failure;
+        }));
+        problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        problems.rejection().ifPresent(rejection -> {
+            throw rejection;
+        });
+        return made.orElseThrow();
+    }
+
+    void start(
+            @Observes @Priority(Interceptor.Priority.LIBRARY_BEFORE) Startup event,
+            @NodeStarted Event<Object> started) {
+        lifecycle().start(container);
+        started.fire(new Object());
+    }
+
+    void startServices(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) Startup event) {
+        lifecycle().startServices(container);
+    }
+
+    void stop(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) Shutdown event) {
+        stopNode();
+    }
+
+    /** A failed start fires no shutdown event, and a reload in development mode needs the port and the directory. */
+    @PreDestroy
+    void stopNode() {
+        MusterLifecycle known;
+        synchronized (this) {
+            known = lifecycle;
+        }
+        if (known != null) {
+            known.stop();
+        }
+    }
+}

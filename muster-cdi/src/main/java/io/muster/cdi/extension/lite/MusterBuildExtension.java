@@ -1,0 +1,141 @@
+package io.muster.cdi.extension.lite;
+
+import io.muster.MusterNode;
+import io.muster.cdi.extension.MusterExtension;
+import io.muster.cdi.extension.Routed;
+import io.muster.cdi.guard.MissingExtensionInterceptor;
+import io.muster.cdi.health.GroupChecks;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Initialized;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.Vetoed;
+import jakarta.enterprise.inject.build.compatible.spi.BeanInfo;
+import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
+import jakarta.enterprise.inject.build.compatible.spi.ClassConfig;
+import jakarta.enterprise.inject.build.compatible.spi.Discovery;
+import jakarta.enterprise.inject.build.compatible.spi.Enhancement;
+import jakarta.enterprise.inject.build.compatible.spi.InjectionPointInfo;
+import jakarta.enterprise.inject.build.compatible.spi.MethodConfig;
+import jakarta.enterprise.inject.build.compatible.spi.ParameterConfig;
+import jakarta.enterprise.inject.build.compatible.spi.Registration;
+import jakarta.enterprise.inject.build.compatible.spi.ScannedClasses;
+import jakarta.enterprise.inject.build.compatible.spi.SkipIfPortableExtensionPresent;
+import jakarta.enterprise.inject.build.compatible.spi.Synthesis;
+import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.lang.model.declarations.ClassInfo;
+import jakarta.enterprise.lang.model.types.Type;
+import java.lang.annotation.Annotation;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Prepares an application at build time. It is skipped wherever the portable extension can run. */
+@SkipIfPortableExtensionPresent(MusterExtension.class)
+public class MusterBuildExtension implements BuildCompatibleExtension {
+    private static final String OURS = "io.muster.cdi.";
+
+    private final Map<String, ClassInfo> beans = new TreeMap<>();
+    private final Set<String> groups = new TreeSet<>();
+    private final Map<String, Type> collections = new TreeMap<>();
+
+    /** Called by the container. */
+    public MusterBuildExtension() {}
+
+    /** Adds Muster's own beans, for containers that do not scan its jar. */
+    @Discovery
+    public void discover(ScannedClasses scanned) {
+        scanned.add(LiteLifecycle.class.getName());
+        scanned.add(RequestState.class.getName());
+        scanned.add(FacadeInterceptor.class.getName());
+        MusterExtension.beans().forEach(type -> scanned.add(type.getName()));
+    }
+
+    /** Binds replicated classes to the router, and keeps the beans that Muster looks up at run time. */
+    @Enhancement(types = Object.class, withSubtypes = true)
+    public void enhance(ClassConfig config) {
+        ClassInfo type = config.info();
+        if (type.isAnnotation() || type.isInterface()) {
+            return;
+        }
+        if (type.name().equals(MissingExtensionInterceptor.class.getName()) || MusterExtension.lacksApi(type.name())) {
+            config.addAnnotation(Vetoed.class);
+            return;
+        }
+        if (type.name().startsWith(OURS)) {
+            config.methods().forEach(MusterBuildExtension::deferStart);
+        }
+        if (ClassModel.replicated(type).isPresent()) {
+            config.addAnnotation(Routed.class);
+        }
+        if (type.name().startsWith(OURS) || ClassModel.usesMuster(type)) {
+            optional("io.quarkus.arc.Unremovable").ifPresent(keep -> keep(config, keep));
+        }
+    }
+
+    private static void keep(ClassConfig config, Class<? extends Annotation> annotation) {
+        config.addAnnotation(annotation);
+        config.methods().stream()
+                .filter(method -> method.info().hasAnnotation(Produces.class))
+                .forEach(method -> method.addAnnotation(annotation));
+    }
+
+    /** A container may initialize the application scope before the configuration is complete, so the node starts later. */
+    private static void deferStart(MethodConfig method) {
+        for (ParameterConfig parameter : method.parameters()) {
+            if (parameter.info().hasAnnotation(Initialized.class)) {
+                parameter.removeAnnotation(annotation -> annotation.name().equals(Initialized.class.getName()));
+                parameter.addAnnotation(NodeStarted.class);
+            }
+        }
+    }
+
+    private static Optional<Class<? extends Annotation>> optional(String annotation) {
+        try {
+            return Optional.of(Class.forName(annotation).asSubclass(Annotation.class));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Records an enabled bean that has an annotation or an injection point of Muster. */
+    @Registration(types = Object.class)
+    public void register(BeanInfo bean) {
+        if (bean.isSynthetic()
+                || bean.isInterceptor()
+                || bean.declaringClass().name().startsWith(OURS)) {
+            return;
+        }
+        ClassInfo type = bean.declaringClass();
+        if (ClassModel.usesMuster(type)) {
+            beans.put(type.name(), type);
+        }
+        ClassModel.replicated(type)
+                .ifPresent(annotation -> groups.add(ClassModel.text(annotation, "group", MusterNode.DEFAULT_GROUP)));
+        for (InjectionPointInfo point : bean.injectionPoints()) {
+            ClassModel.collection(point).ifPresent(named -> collections.putIfAbsent(named.getKey(), named.getValue()));
+        }
+    }
+
+    /** Passes the recorded classes on to run time, and adds the beans that depend on them. */
+    @Synthesis
+    public void synthesize(SyntheticComponents components) {
+        components
+                .addBean(LiteApplication.class)
+                .type(LiteApplication.class)
+                .withParam(LiteApplication.Creator.CLASSES, beans.keySet().toArray(String[]::new))
+                .createWith(LiteApplication.Creator.class);
+        collections.forEach((name, type) -> components
+                .addBean(ClassModel.collectionClass(type))
+                .type(type)
+                .qualifier(NamedLiteral.of(name))
+                .scope(ApplicationScoped.class)
+                .withParam(CollectionCreator.NAME, name)
+                .createWith(CollectionCreator.class));
+        if (optional("org.eclipse.microprofile.health.Readiness").isPresent()) {
+            GroupChecks.add(components, MusterExtension.furtherGroups(groups));
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.muster.cdi.extension.lite;
+
+import io.muster.cdi.extension.replica.InjectionTargets;
+import io.muster.cdi.service.Inspection;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.spi.CreationalContext;
+import jakarta.enterprise.inject.CreationException;
+import jakarta.enterprise.inject.Default;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.inject.spi.Annotated;
+import jakarta.enterprise.inject.spi.AnnotatedCallable;
+import jakarta.enterprise.inject.spi.AnnotatedConstructor;
+import jakarta.enterprise.inject.spi.AnnotatedField;
+import jakarta.enterprise.inject.spi.AnnotatedMethod;
+import jakarta.enterprise.inject.spi.AnnotatedType;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.enterprise.inject.spi.InjectionPoint;
+import jakarta.enterprise.inject.spi.InjectionTarget;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and injects replica instances by reflection, with references that the container resolves. */
+final class ReflectedTargets implements InjectionTargets {
+    private final BeanManager container;
+
+    ReflectedTargets(BeanManager container) {
+        this.container = container;
+    }
+
+    @Override
+    public <T> InjectionTarget<T> of(AnnotatedType<T> type) {
+        return new Injector<>(type);
+    }
+
+    /** The container has validated the same injection points on the facade. */
+    @Override
+    public void validate(InjectionPoint point) {}
+
+    private interface Reflective<R> {
+        R run() throws ReflectiveOperationException;
+    }
+
+    private static <R extends @Nullable Object> R call(AccessibleObject member, Reflective<R> code) {
+        try {
+            member.setAccessible(true);
+            return code.run();
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new CreationException(member + " failed", e);
+        }
+    }
+
+    private final class Injector<T> implements InjectionTarget<T> {
+        private final AnnotatedType<T> type;
+
+        Injector(AnnotatedType<T> type) {
+            this.type = type;
+        }
+
+        /** Quarkus injects the only constructor without {@code @Inject}, and adds a synthetic one for its proxies. */
+        private AnnotatedConstructor<T> constructor() {
+            return type.getConstructors().stream()
+                    .min(Comparator.<AnnotatedConstructor<T>, Boolean>comparing(
+                                    each -> !each.isAnnotationPresent(Inject.class))
+                            .thenComparing(each -> each.getJavaMember().isSynthetic())
+                            .thenComparing(each -> each.getParameters().size()))
+                    .orElseThrow();
+        }
+
+        private List<AnnotatedField<? super T>> fields() {
+            return type.getFields().stream()
+                    .filter(field -> !field.isStatic() && field.isAnnotationPresent(Inject.class))
+                    .toList();
+        }
+
+        /** Returns the methods with an annotation that no subclass overrides, those of superclasses first. */
+        private List<AnnotatedMethod<? super T>> methods(Class<? extends Annotation> annotation) {
+            List<Method> visible = Inspection.methods(type.getJavaClass());
+            return type.getMethods().stream()
+                    .filter(method -> method.isAnnotationPresent(annotation))
+                    .filter(method -> visible.contains(method.getJavaMember())
+                            || Modifier.isPrivate(method.getJavaMember().getModifiers()))
+                    .toList();
+        }
+
+        private Object[] arguments(AnnotatedCallable<?> callable, CreationalContext<T> context) {
+            return callable.getParameters().stream()
+                    .map(parameter ->
+                            container.getInjectableReference(new Point(parameter, callable.getJavaMember()), context))
+                    .toArray();
+        }
+
+        @Override
+        public T produce(CreationalContext<T> context) {
+            Constructor<T> chosen = constructor().getJavaMember();
+            return call(chosen, () -> chosen.newInstance(arguments(constructor(), context)));
+        }
+
+        @Override
+        public void inject(T instance, CreationalContext<T> context) {
+            for (AnnotatedField<? super T> field : fields()) {
+                Object value = container.getInjectableReference(new Point(field, field.getJavaMember()), context);
+                call(field.getJavaMember(), () -> {
+                    field.getJavaMember().set(instance, value);
+                    return true;
+                });
+            }
+            methods(Inject.class).forEach(method -> invoke(method, instance, arguments(method, context)));
+        }
+
+        private void invoke(AnnotatedMethod<?> method, T instance, Object... arguments) {
+            call(method.getJavaMember(), () -> method.getJavaMember().invoke(instance, arguments));
+        }
+
+        @Override
+        public void postConstruct(T instance) {
+            methods(PostConstruct.class).forEach(method -> invoke(method, instance));
+        }
+
+        @Override
+        public void preDestroy(T instance) {
+            methods(PreDestroy.class).forEach(method -> invoke(method, instance));
+        }
+
+        @Override
+        public void dispose(T instance) {}
+
+        @Override
+        public Set<InjectionPoint> getInjectionPoints() {
+            Set<InjectionPoint> points = new LinkedHashSet<>();
+            fields().forEach(field -> points.add(new Point(field, field.getJavaMember())));
+            Stream.<AnnotatedCallable<?>>concat(Stream.of(constructor()), methods(Inject.class).stream())
+                    .forEach(callable -> callable.getParameters()
+                            .forEach(parameter -> points.add(new Point(parameter, callable.getJavaMember()))));
+            return points;
+        }
+    }
+
+    private final class Point implements InjectionPoint {
+        private final Annotated annotated;
+        private final Member member;
+
+        Point(Annotated annotated, Member member) {
+            this.annotated = annotated;
+            this.member = member;
+        }
+
+        @Override
+        public Type getType() {
+            return annotated.getBaseType();
+        }
+
+        @Override
+        public Set<Annotation> getQualifiers() {
+            Set<Annotation> qualifiers = annotated.getAnnotations().stream()
+                    .filter(annotation -> container.isQualifier(annotation.annotationType()))
+                    .map(each -> each instanceof Named named && named.value().isEmpty()
+                            ? NamedLiteral.of(member.getName())
+                            : each)
+                    .collect(Collectors.toSet());
+            return qualifiers.isEmpty() ? Set.of(Default.Literal.INSTANCE) : qualifiers;
+        }
+
+        @Override
+        public @Nullable Bean<?> getBean() {
+            return null;
+        }
+
+        @Override
+        public Member getMember() {
+            return member;
+        }
+
+        @Override
+        public Annotated getAnnotated() {
+            return annotated;
+        }
+
+        @Override
+        public boolean isDelegate() {
+            return false;
+        }
+
+        @Override
+        public boolean isTransient() {
+            return Modifier.isTransient(member.getModifiers());
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.muster.cdi.extension.lite;
+
+import io.muster.read.ClientSession;
+import jakarta.enterprise.context.RequestScoped;
+import java.util.function.Supplier;
+
+/** Holds the session of one request. A CDI Lite context accepts only real beans. */
+@RequestScoped
+public class RequestState implements Supplier<ClientSession> {
+    private final ClientSession session = ClientSession.begin();
+
+    /** Called by the container. */
+    public RequestState() {}
+
+    @Override
+    public ClientSession get() {
+        return session;
+    }
+}

@@ -1,0 +1,60 @@
+package io.muster.cdi.extension.routing;
+
+import jakarta.interceptor.InvocationContext;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A call of a facade that is a subclass instance, redirected so that it proceeds to the replica instance. */
+record ReplicaCall(InvocationContext call, Object replica) implements InvocationContext {
+    @Override
+    public Object getTarget() {
+        return replica;
+    }
+
+    @Override
+    public @Nullable Object proceed() throws Exception {
+        Method method = call.getMethod();
+        method.setAccessible(true);
+        try {
+            return method.invoke(replica, call.getParameters());
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof Exception failure ? failure : e;
+        }
+    }
+
+    @Override
+    public Object getTimer() {
+        return call.getTimer();
+    }
+
+    @Override
+    public Method getMethod() {
+        return call.getMethod();
+    }
+
+    @Override
+    public Constructor<?> getConstructor() {
+        return call.getConstructor();
+    }
+
+    @Override
+    public Object[] getParameters() {
+        return call.getParameters();
+    }
+
+    @Override
+    public void setParameters(Object[] parameters) {
+        call.setParameters(parameters);
+    }
+
+    @Override
+    public Map<String, Object> getContextData() {
+        return call.getContextData();
+    }
+}
