@@ -462,6 +462,13 @@
         <muster.deep>true</muster.deep>
       </properties>
     </profile>
+    <!-- The same application on Helidon, Quarkus, Open Liberty, WildFly, Payara Micro and Weld SE. -->
+    <profile>
+      <id>runtimes</id>
+      <modules>
+        <module>muster-runtimes</module>
+      </modules>
+    </profile>
     <profile>
       <id>selected-tests</id>
       <activation>

@@ -7,10 +7,12 @@ import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.service.ServiceDeployment;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
+import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.Bean;
@@ -36,8 +38,10 @@ public class LiteLifecycle {
     private final LiteApplication application;
     private @Nullable MusterLifecycle lifecycle;
 
+    /** The services look up the request controller at run time, and Quarkus removes a bean that nothing injects. */
     @Inject
-    LiteLifecycle(BeanManager container, LiteApplication application) {
+    @SuppressWarnings("UnusedVariable")
+    LiteLifecycle(BeanManager container, LiteApplication application, Instance<RequestContextController> kept) {
         this.container = container;
         this.application = application;
     }

@@ -5,6 +5,7 @@ import io.muster.cdi.extension.MusterExtension;
 import io.muster.cdi.extension.Routed;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
 import io.muster.cdi.health.GroupChecks;
+import jakarta.decorator.Decorator;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.inject.Produces;
@@ -25,9 +26,9 @@ import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.lang.model.declarations.ClassInfo;
 import jakarta.enterprise.lang.model.types.Type;
-import java.lang.annotation.Annotation;
+import jakarta.inject.Named;
+import jakarta.interceptor.Interceptor;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,15 +72,24 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
             config.addAnnotation(Routed.class);
         }
         if (type.name().startsWith(OURS) || ClassModel.usesMuster(type)) {
-            optional("io.quarkus.arc.Unremovable").ifPresent(keep -> keep(config, keep));
+            keep(config);
         }
     }
 
-    private static void keep(ClassConfig config, Class<? extends Annotation> annotation) {
-        config.addAnnotation(annotation);
-        config.methods().stream()
-                .filter(method -> method.info().hasAnnotation(Produces.class))
-                .forEach(method -> method.addAnnotation(annotation));
+    /** Quarkus removes a bean that nothing injects, unless it has a name. */
+    private static void keep(ClassConfig config) {
+        String name = "muster$" + config.info().name().replace('.', '$');
+        if (!config.info().hasAnnotation(Named.class)
+                && !config.info().hasAnnotation(Interceptor.class)
+                && !config.info().hasAnnotation(Decorator.class)) {
+            config.addAnnotation(NamedLiteral.of(name));
+        }
+        for (MethodConfig method : config.methods()) {
+            if (method.info().hasAnnotation(Produces.class) && !method.info().hasAnnotation(Named.class)) {
+                method.addAnnotation(NamedLiteral.of(
+                        name + "$" + method.info().name() + method.parameters().size()));
+            }
+        }
     }
 
     /** A container may initialize the application scope before the configuration is complete, so the node starts later. */
@@ -89,14 +99,6 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
                 parameter.removeAnnotation(annotation -> annotation.name().equals(Initialized.class.getName()));
                 parameter.addAnnotation(NodeStarted.class);
             }
-        }
-    }
-
-    private static Optional<Class<? extends Annotation>> optional(String annotation) {
-        try {
-            return Optional.of(Class.forName(annotation).asSubclass(Annotation.class));
-        } catch (ClassNotFoundException e) {
-            return Optional.empty();
         }
     }
 
@@ -134,7 +136,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
                 .scope(ApplicationScoped.class)
                 .withParam(CollectionCreator.NAME, name)
                 .createWith(CollectionCreator.class));
-        if (optional("org.eclipse.microprofile.health.Readiness").isPresent()) {
+        if (!MusterExtension.lacksApi("io.muster.cdi.health.ReadinessCheck")) {
             GroupChecks.add(components, MusterExtension.furtherGroups(groups));
         }
     }

@@ -1,0 +1,83 @@
+package io.muster.runtimes;
+
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.lock.Held;
+import io.muster.service.lock.Locks;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The operations that the suite calls, independent of HTTP. */
+@ApplicationScoped
+public class Shop {
+    private final String deployment = UUID.randomUUID().toString();
+    private final AtomicInteger events = new AtomicInteger();
+    private final Map<String, Held> holds = new ConcurrentHashMap<>();
+
+    @Inject
+    Stock stock;
+
+    @Inject
+    Audit audit;
+
+    @Inject
+    Locks locks;
+
+    @Inject
+    @Named("ticks")
+    ReplicatedCounter ticks;
+
+    @Inject
+    @Named("tags")
+    ReplicatedMap<String, List<String>> tags;
+
+    void observe(@Observes Stock.Received event) {
+        events.incrementAndGet();
+    }
+
+    public String call(String operation, String argument) throws Exception {
+        try {
+            return String.valueOf(run(operation, argument));
+        } catch (Stock.OutOfStock e) {
+            return "OutOfStock: " + e.getMessage();
+        }
+    }
+
+    private Object run(String operation, String argument) throws Exception {
+        return switch (operation) {
+            case "receive" -> stock.receive(argument);
+            case "take" -> stock.take(argument);
+            case "insist" -> stock.insist();
+            case "level" -> stock.level(argument);
+            case "note" -> audit.note();
+            case "events" -> events.get();
+            case "constructed" -> Stock.CONSTRUCTED.get();
+            case "lock" ->
+                locks.lock(argument)
+                        .tryAcquire()
+                        .map(held -> holds.put(argument, held) == null)
+                        .orElse(false);
+            case "unlock" -> {
+                holds.remove(argument).close();
+                yield true;
+            }
+            case "ticks" -> ticks.get();
+            case "tag" -> tags.merge("all", List.of(argument), (old, added) -> List.of(old.getLast(), argument));
+            case "deployment" -> deployment;
+            case "threads" ->
+                Thread.getAllStackTraces().keySet().stream()
+                        .map(Thread::getName)
+                        .filter(name -> name.startsWith("muster"))
+                        .sorted()
+                        .toList();
+            default -> throw new IllegalArgumentException(operation);
+        };
+    }
+}

@@ -1,0 +1,44 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.muster</groupId>
+    <artifactId>muster-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>muster-runtimes</artifactId>
+  <packaging>pom</packaging>
+  <name>Muster Runtimes</name>
+  <description>One application, packaged for each runtime, and the suite that runs it there</description>
+
+  <modules>
+    <module>helidon</module>
+    <module>quarkus</module>
+    <module>war</module>
+    <module>weld</module>
+    <module>suite</module>
+  </modules>
+
+  <properties>
+    <module.name>io.muster.runtimes</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The runtimes' own dependencies do not converge. -->
+    <enforcer.skip>true</enforcer.skip>
+    <javac.lint>all,-processing,-classfile,-path</javac.lint>
+    <application>${project.basedir}/../application</application>
+
+    <quarkus.version>3.33.2</quarkus.version>
+    <liberty.version>26.0.0.3</liberty.version>
+    <wildfly.version>39.0.1.Final</wildfly.version>
+    <payara6.version>6.2025.10</payara6.version>
+    <payara7.version>7.2026.11</payara7.version>
+    <weld6.version>6.0.4.Final</weld6.version>
+    <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
+    <war-plugin.version>3.5.1</war-plugin.version>
+  </properties>
+</project>

@@ -1,0 +1,154 @@
+package io.muster.runtimes;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** How to start the application on each runtime, with everything bound to loopback. */
+enum Platform {
+    HELIDON {
+        @Override
+        List<String> command(Server server) {
+            return onClassPath(server, "helidon", "io.helidon.Main");
+        }
+    },
+    QUARKUS {
+        @Override
+        List<String> command(Server server) {
+            return List.of(
+                    server.java(),
+                    "-Dquarkus.http.host=127.0.0.1",
+                    "-Dquarkus.http.port=" + server.httpPort(),
+                    "-jar",
+                    built("quarkus", "quarkus-app/quarkus-run.jar").toString());
+        }
+    },
+    WELD {
+        @Override
+        List<String> command(Server server) {
+            return onClassPath(server, "weld", "io.muster.runtimes.WeldMain");
+        }
+    },
+    LIBERTY {
+        @Override
+        List<String> command(Server server) throws IOException {
+            Path home = Files.createDirectories(server.directory().resolve("servers/shop"));
+            Files.copy(WAR, home.resolve("shop.war"), StandardCopyOption.REPLACE_EXISTING);
+            Files.writeString(home.resolve("server.xml"), """
+                    <server>
+                      <featureManager><feature>microProfile-6.1</feature></featureManager>
+                      <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="%d" httpsPort="-1"/>
+                      <webApplication location="${server.config.dir}/shop.war" contextRoot="/"/>
+                    </server>
+                    """.formatted(server.httpPort()));
+            return List.of(
+                    "env",
+                    "WLP_USER_DIR=" + server.directory(),
+                    "sh",
+                    SERVERS.resolve("wlp/bin/server").toString(),
+                    "run",
+                    "shop");
+        }
+
+        @Override
+        void redeploy(Server server) throws IOException {
+            Files.setLastModifiedTime(
+                    server.directory().resolve("servers/shop/shop.war"), FileTime.from(Instant.now()));
+        }
+    },
+    WILDFLY {
+        @Override
+        List<String> command(Server server) throws IOException {
+            Path home;
+            try (Stream<Path> all = Files.list(SERVERS)) {
+                home = all.filter(path -> path.getFileName().toString().startsWith("wildfly"))
+                        .findFirst()
+                        .orElseThrow();
+            }
+            Path configuration = Files.createDirectories(server.directory().resolve("configuration"));
+            try (Stream<Path> files = Files.list(home.resolve("standalone/configuration"))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, configuration.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+            Files.copy(
+                    WAR,
+                    Files.createDirectories(server.directory().resolve("deployments"))
+                            .resolve("ROOT.war"),
+                    StandardCopyOption.REPLACE_EXISTING);
+            return List.of(
+                    "sh",
+                    home.resolve("bin/standalone.sh").toString(),
+                    "-c",
+                    "standalone-microprofile.xml",
+                    "-Djboss.server.base.dir=" + server.directory(),
+                    "-Djboss.http.port=" + server.httpPort(),
+                    "-Djboss.https.port=0",
+                    "-Djboss.management.http.port=" + server.managementPort());
+        }
+
+        @Override
+        void redeploy(Server server) throws IOException {
+            Files.writeString(server.directory().resolve("deployments/ROOT.war.dodeploy"), "");
+        }
+    },
+    PAYARA_6 {
+        @Override
+        List<String> command(Server server) throws IOException {
+            return payara(server, "payara-6.jar");
+        }
+    },
+    PAYARA_7 {
+        @Override
+        List<String> command(Server server) throws IOException {
+            return payara(server, "payara-7.jar");
+        }
+    };
+
+    private static final Path SERVERS = Path.of("target/servers").toAbsolutePath();
+    private static final Path WAR = built("war", "shop.war");
+
+    abstract List<String> command(Server server) throws IOException;
+
+    /** Deploys the application again in the running server. */
+    void redeploy(Server server) throws IOException {
+        throw new UnsupportedOperationException(this + " deploys only at its start");
+    }
+
+    private static Path built(String module, String file) {
+        return Path.of("..", module, "target", file).toAbsolutePath().normalize();
+    }
+
+    private static List<String> onClassPath(Server server, String module, String main) {
+        String path = built(module, "shop.jar") + File.pathSeparator + built(module, "libs") + File.separator + "*";
+        return List.of(
+                server.java(), "-Dserver.host=127.0.0.1", "-Dserver.port=" + server.httpPort(), "-cp", path, main);
+    }
+
+    private static List<String> payara(Server server, String jar) throws IOException {
+        Path commands = Files.writeString(
+                server.directory().resolve("preboot.txt"),
+                "set configs.config.server-config.network-config.network-listeners.network-listener.http-listener.address=127.0.0.1\n");
+        return List.of(
+                server.java(),
+                "-Djava.io.tmpdir=" + server.directory(),
+                "-jar",
+                SERVERS.resolve(jar).toString(),
+                "--noHazelcast",
+                "--disablePhoneHome",
+                "--prebootcommandfile",
+                commands.toString(),
+                "--port",
+                Integer.toString(server.httpPort()),
+                "--contextroot",
+                "/",
+                "--deploy",
+                WAR.toString());
+    }
+}

@@ -1,0 +1,153 @@
+package io.muster.runtimes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/** Runs the same application on three nodes of each runtime. Their output stays in {@code target/runs}. */
+class RuntimesIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration START = Duration.ofMinutes(4);
+    private static final Path THIS_JDK = Path.of(System.getProperty("java.home"));
+
+    private final List<Server> servers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        servers.forEach(Server::close);
+    }
+
+    @Test
+    void helidon() throws IOException {
+        run(Platform.HELIDON, THIS_JDK);
+    }
+
+    @Test
+    void quarkus() throws IOException {
+        run(Platform.QUARKUS, THIS_JDK);
+    }
+
+    @Test
+    void liberty() throws IOException {
+        run(Platform.LIBERTY, THIS_JDK);
+        redeploy(Platform.LIBERTY);
+    }
+
+    @Test
+    void wildfly() throws IOException {
+        run(Platform.WILDFLY, THIS_JDK);
+        redeploy(Platform.WILDFLY);
+    }
+
+    @Test
+    void payara6() throws IOException {
+        run(Platform.PAYARA_6, jdk21());
+    }
+
+    @Test
+    void payara7() throws IOException {
+        run(Platform.PAYARA_7, THIS_JDK);
+    }
+
+    @Test
+    void weldOnJdk21() throws IOException {
+        run(Platform.WELD, jdk21());
+    }
+
+    private static Path jdk21() {
+        String home = Runtime.version().feature() == 21 ? THIS_JDK.toString() : System.getenv("JDK21_HOME");
+        Assumptions.assumeTrue(home != null, "set JDK21_HOME to a JDK 21");
+        return Path.of(home);
+    }
+
+    private void run(Platform runtime, Path jdk) throws IOException {
+        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target/runs")), runtime + "-");
+        for (String id : List.of("n1", "n2", "n3")) {
+            servers.add(new Server(runtime, jdk, id, directory));
+        }
+        start(servers);
+        Server one = servers.get(0);
+        Server two = servers.get(1);
+        beans(one, two);
+        if (runtime != Platform.WELD) {
+            microProfile(one);
+        }
+        services(one, two);
+        two.kill();
+        servers.get(2).kill();
+        Await.until("readiness DOWN", PATIENCE, () -> one.get("/health/ready").code() == 503);
+        assertTrue(List.of(503, 504).contains(one.get("/shop/note/-").code()));
+        start(List.of(two));
+        assertEquals("11", two.call("level", "pen"));
+        assertEquals("10", one.call("take", "pen"));
+    }
+
+    private void start(List<Server> some) throws IOException {
+        for (Server server : some) {
+            server.start(servers.stream().map(Server::peer).collect(Collectors.joining(",")));
+        }
+        some.forEach(server -> Await.until("readiness; see " + server.directory(), START, server::ready));
+    }
+
+    private static void beans(Server one, Server two) {
+        assertEquals("12", one.call("receive", "pen"));
+        assertEquals("12", two.call("level", "pen"));
+        assertEquals("11", two.call("take", "pen"));
+        assertEquals("OutOfStock: no ink", two.call("take", "ink"));
+        assertEquals("1", two.call("note", "-"));
+        assertEquals("1", one.call("constructed", "-"));
+        Await.until("the event", PATIENCE, () -> two.call("events", "-").equals("1"));
+    }
+
+    private static void microProfile(Server server) {
+        assertEquals("3", server.call("insist", "-"));
+        assertTrue(server.get("/health/ready").body().contains("muster-audit"));
+        assertEquals("RUNNING", server.get("/muster/status").field("phase"));
+        AtomicReference<String> session = new AtomicReference<>("");
+        assertTrue(new NodeClient(server.httpPort(), PATIENCE)
+                .in(session)
+                .get("/shop/note/-")
+                .ok());
+        assertFalse(session.get().isEmpty());
+    }
+
+    private static void services(Server one, Server two) {
+        assertEquals("true", one.call("lock", "export"));
+        assertEquals("false", two.call("lock", "export"));
+        one.call("unlock", "export");
+        assertEquals("true", two.call("lock", "export"));
+        two.call("unlock", "export");
+        one.call("tag", "a");
+        assertEquals("[a, b]", two.call("tag", "b"));
+        Await.until("the schedule", PATIENCE, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);
+    }
+
+    /** The new deployment is ready only if the old one has released the port and the data directory. */
+    private void redeploy(Platform runtime) throws IOException {
+        Server server = servers.getFirst();
+        String before = server.call("deployment", "-");
+        String threads = server.call("threads", "-");
+        runtime.redeploy(server);
+        Await.until("the new deployment", PATIENCE, () -> {
+            Answer answer = server.get("/shop/deployment/-");
+            return answer.ok() && !answer.body().equals(before) && server.ready();
+        });
+        assertEquals("9", server.call("take", "pen"));
+        assertEquals(threads, server.call("threads", "-"));
+    }
+}
