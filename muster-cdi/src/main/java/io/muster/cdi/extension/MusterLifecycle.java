@@ -132,7 +132,13 @@ public final class MusterLifecycle {
     /** Starts singletons, schedules and other background work of the services. */
     public synchronized void startServices(BeanManager container) {
         if (running != null) {
-            services.start(container);
+            try {
+                services.start(container);
+            } catch (RuntimeException e) {
+                // A container whose start fails may fire no shutdown event.
+                stop();
+                throw e;
+            }
         }
     }
 

@@ -134,7 +134,8 @@ enum Platform {
     private static List<String> payara(Server server, String jar) throws IOException {
         Path commands = Files.writeString(
                 server.directory().resolve("preboot.txt"),
-                "set configs.config.server-config.network-config.network-listeners.network-listener.http-listener.address=127.0.0.1\n");
+                "set configs.config.server-config.network-config.network-listeners"
+                        + ".network-listener.http-listener.address=127.0.0.1\n");
         return List.of(
                 server.java(),
                 "-Djava.io.tmpdir=" + server.directory(),

@@ -141,13 +141,20 @@ class RuntimesIT {
     private void redeploy(Platform runtime) throws IOException {
         Server server = servers.getFirst();
         String before = server.call("deployment", "-");
-        String threads = server.call("threads", "-");
+        String threads = threads(server);
         runtime.redeploy(server);
         Await.until("the new deployment", PATIENCE, () -> {
             Answer answer = server.get("/shop/deployment/-");
             return answer.ok() && !answer.body().equals(before) && server.ready();
         });
         assertEquals("9", server.call("take", "pen"));
-        assertEquals(threads, server.call("threads", "-"));
+        assertEquals(threads, threads(server));
+    }
+
+    /** Waits until the thread for TLS handshakes, which exists only for a while after each, has ended. */
+    private static String threads(Server server) {
+        Await.until("the end of muster-tls", START, () -> !server.call("threads", "-")
+                .contains("muster-tls"));
+        return server.call("threads", "-");
     }
 }

@@ -92,7 +92,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
     }
 
-    /** A container may initialize the application scope before the configuration is complete, so the node starts later. */
+    /** The application scope may begin before the configuration is complete, so the node starts later. */
     private static void deferStart(MethodConfig method) {
         for (ParameterConfig parameter : method.parameters()) {
             if (parameter.info().hasAnnotation(Initialized.class)) {
