@@ -62,6 +62,10 @@ final class SharedSecret extends Credentials {
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .toList();
+        // A comment of 32 characters would otherwise be a secret that is easy to guess.
+        if (secrets.stream().anyMatch(secret -> secret.startsWith("#"))) {
+            throw file.invalid("has a line that starts with '#': remove comments, because every line is a secret");
+        }
         if (secrets.isEmpty() || secrets.size() > 2) {
             throw file.invalid(
                     "has " + secrets.size() + " lines: write one secret, or two on separate lines during a rotation");

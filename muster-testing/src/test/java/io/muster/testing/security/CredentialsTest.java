@@ -53,6 +53,10 @@ class CredentialsTest {
         assertRefused(
                 "openssl rand -hex 32",
                 Map.of("muster.auth.secret-file", TestCa.replace(directory.resolve("s"), "hunter2")));
+        String commented = "# The secret of the production cluster\n" + SECRET;
+        assertRefused(
+                "remove comments",
+                Map.of("muster.auth.secret-file", TestCa.replace(directory.resolve("s"), commented)));
         assertRefused(
                 "has 3 lines",
                 Map.of("muster.auth.secret-file", TestCa.replace(directory.resolve("s"), (SECRET + "\n").repeat(3))));
