@@ -15,6 +15,7 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
+import io.muster.node.env.NodeLogger;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.storage.BackupFormat;
@@ -32,9 +33,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import java.util.logging.Filter;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -232,6 +236,33 @@ final class BackupTest {
                 () -> restore("new/data", Arrays.copyOf(whole, whole.length + 1)));
         assertFalse(Files.exists(directory.resolve("new")));
         assertFails(BackupException.Reason.REFUSED, "not empty", () -> restore("source", whole));
+    }
+
+    @Test
+    void aRestoreNamesTheGroupsThatTheApplicationLacksAndStartsItsNewOnes() {
+        MusterNode source = start(alone("source").group("former", new Bank()));
+        source.administration().createGroup("tenant", "bank", TIMEOUT);
+        transfer(source, "default", 1);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        source.administration().backup(out, TIMEOUT);
+        stop();
+        restore("new1", out.toByteArray());
+
+        List<String> messages = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(NodeLogger.NAME);
+        Filter before = logger.getFilter();
+        logger.setFilter(line -> messages.add(line.getMessage()));
+        try {
+            start(member("new", 1).group("added", new Bank()));
+        } finally {
+            logger.setFilter(before);
+        }
+        assertTrue(messages.toString().contains("the backup has the groups [former], which"), messages::toString);
+        IntStream.of(2, 3).forEach(number -> start(member("new", number).group("added", new Bank())));
+        awaitThreeVoters("default");
+        awaitThreeVoters("added");
+        assertEquals(1, transfer(nodes.getLast(), "added", 1));
+        assertEquals(2, transfer(nodes.getLast(), "default", 2));
     }
 
     @Test

@@ -147,6 +147,7 @@ public final class StagedBackup {
             disk.delete(UNPACKING);
             disk.forceDirectory("");
             LOG.log(Level.INFO, () -> "node " + config.node().id() + " bootstraps a new cluster from the " + backup);
+            warnOfUnused(backup, groups);
         } catch (IOException | UncheckedIOException | LogFailedException | LogFullException e) {
             throw new BackupException(
                     BackupException.Reason.FAILED,
@@ -154,6 +155,22 @@ public final class StagedBackup {
                     e);
         } finally {
             release.run();
+        }
+    }
+
+    /** Only the manifest has the names of these groups; later starts know just their ids. */
+    private static void warnOfUnused(Backup backup, Collection<Integer> groups) {
+        boolean creates = groups.contains(GroupIds.idOf(GroupIds.CATALOG_NAME));
+        List<String> unused = backup.groups().stream()
+                .filter(part -> !groups.contains(part.id()) && !(creates && part.id() < 0))
+                .map(Backup.Part::name)
+                .toList();
+        if (!unused.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0206 the backup has the groups " + unused + ", which this application lacks. Their state"
+                            + " stays on this node alone and is in no later backup: keep the backup file, or restore"
+                            + " it with the release that wrote it");
         }
     }
 
