@@ -73,3 +73,19 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load or raise muster.limits.queue."
+
+      - alert: MusterCertificateExpiring
+        expr: muster_tls_certificate_expiry_seconds < 7 * 86400 # lower this for short-lived certificates
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has less than 7 days left. Replace its files."
+
+      - alert: MusterCredentialsUnusable
+        expr: muster_tls_reload_failing > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot load its new credentials. Correct the files before it restarts; see MUSTER-0722 in its log."

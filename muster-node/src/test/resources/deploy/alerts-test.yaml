@@ -29,6 +29,10 @@ tests:
         values: 0+1x30
       - series: 'muster_overload_refused_total{job="stock",instance="n1"}'
         values: 0+1x30
+      - series: 'muster_tls_certificate_expiry_seconds{job="stock",instance="n1"}'
+        values: 86400x30
+      - series: 'muster_tls_reload_failing{job="stock",instance="n1"}'
+        values: 1x30
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -42,6 +46,8 @@ tests:
           - {labels: '{alertname="MusterDiskLow"}', value: 1}
           - {labels: '{alertname="MusterSnapshotsFailing"}', value: 1}
           - {labels: '{alertname="MusterOverloaded"}', value: 1}
+          - {labels: '{alertname="MusterCertificateExpiring"}', value: 1}
+          - {labels: '{alertname="MusterCredentialsUnusable"}', value: 1}
   - interval: 1m
     input_series:
       - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
@@ -60,6 +66,10 @@ tests:
         values: -1x30
       - series: 'muster_outcome_unknown_total{job="stock",instance="n1"}'
         values: 5x30
+      - series: 'muster_tls_certificate_expiry_seconds{job="stock",instance="n1"}'
+        values: 2592000x30
+      - series: 'muster_tls_reload_failing{job="stock",instance="n1"}'
+        values: 0x30
     promql_expr_test:
       - expr: ALERTS
         eval_time: 20m

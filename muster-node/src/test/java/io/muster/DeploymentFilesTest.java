@@ -64,6 +64,7 @@ class DeploymentFilesTest {
                 .nodeId("n1")
                 .port(0)
                 .memory()
+                .property("muster.auth.secret", "a secret for the deployment test only")
                 .start()) {
             for (String metric : node.metrics().keySet()) {
                 names.remove(metric.replaceFirst("\\{.*", ""));
