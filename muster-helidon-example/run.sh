@@ -138,6 +138,13 @@ Try:
   curl http://127.0.0.1:$last/singletons/pulse
   curl http://127.0.0.1:$last/schedules/latest/records
 
+Start an order and approve it, see which node runs it, kill that node, and watch the order finish on another:
+  curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900,"sleepMs":30000,"approvalMs":60000}' http://127.0.0.1:8081/orders/o1
+  curl -H 'Content-Type: application/json' -d '{"approved":true}' http://127.0.0.1:8081/orders/o1/approval
+  grep 'order o1' $data/n*.log
+  kill -9 PID                                           # that node's pid, from above
+  curl 'http://127.0.0.1:$last/orders/o1?waitMs=60000'   # or another node that still runs
+
 Press Ctrl-C to stop.
 TXT
 shown=$(leader)

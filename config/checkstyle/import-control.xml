@@ -251,6 +251,8 @@
     <allow pkg="jakarta"/>
     <allow pkg="org.eclipse.microprofile"/>
     <allow pkg="io.helidon"/>
+    <allow pkg="com.zaxxer.hikari"/>
+    <allow pkg="org.postgresql"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi" exact-match="true"/>

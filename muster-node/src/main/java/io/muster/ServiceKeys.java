@@ -37,7 +37,15 @@ final class ServiceKeys {
                     0,
                     List.of("true", "false"),
                     ConfigKeys.Default.of("false"),
-                    "Whether methods with the schedule annotations of Helidon or Jakarta run on one node only."));
+                    "Whether methods with the schedule annotations of Helidon or Jakarta run on one node only."),
+            new ConfigKeys.Key(
+                    "muster.workflow.verify",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("true", "false"),
+                    ConfigKeys.Default.of("false"),
+                    "Whether a starting node stays unready until its code replays all open workflows."));
 
     private ServiceKeys() {}
 }

@@ -7,5 +7,7 @@ public enum Service {
     /** Locks, semaphores, leader election, singletons and schedules. */
     LOCKS,
     /** Entities, which run on shards. */
-    ENTITIES
+    ENTITIES,
+    /** Durable workflows, in the shards. */
+    WORKFLOWS
 }

@@ -10,6 +10,7 @@ import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.data.DataModule;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.inbox.Inboxes;
+import io.muster.service.journal.WorkflowModule;
 import io.muster.service.lock.Locks;
 import io.muster.service.rpc.EntityModule;
 import io.muster.service.schedule.ClusterSchedules;
@@ -19,6 +20,8 @@ import io.muster.service.shard.ShardPart;
 import io.muster.service.sharding.Sharding;
 import io.muster.service.sql.JdbcSteps;
 import io.muster.service.task.TaskModule;
+import io.muster.service.workflow.WorkflowRegistry;
+import io.muster.service.workflow.Workflows;
 import io.muster.spi.CommandHandler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,6 +71,7 @@ public final class Services implements AutoCloseable {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
             case ENTITIES -> new EntityModule(shardModule(), sql);
+            case WORKFLOWS -> new WorkflowModule(shardModule(), sql);
         };
     }
 
@@ -76,6 +80,7 @@ public final class Services implements AutoCloseable {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
             parts.add(Inboxes.PART);
+            parts.add(WorkflowModule.PART);
             shards = new ShardModule(config, parts);
         }
         return shards;
@@ -189,6 +194,16 @@ public final class Services implements AutoCloseable {
     /** {@return the entity types and their stored messages; needs {@link Service#ENTITIES}} */
     public ClusterEntities entities() {
         return module(Service.ENTITIES, EntityModule.class).entities();
+    }
+
+    /** {@return the workflows; needs {@link Service#WORKFLOWS}} */
+    public Workflows workflows() {
+        return module(Service.WORKFLOWS, WorkflowModule.class).workflows();
+    }
+
+    /** {@return where to register the code of workflows; needs {@link Service#WORKFLOWS}} */
+    public WorkflowRegistry workflowRegistry() {
+        return module(Service.WORKFLOWS, WorkflowModule.class).catalog();
     }
 
     /** {@return whether this node runs shards, which entities and workflows need} */

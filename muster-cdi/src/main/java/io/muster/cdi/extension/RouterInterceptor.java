@@ -3,6 +3,7 @@ package io.muster.cdi.extension;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.WriteInvocation;
+import io.muster.service.base.WorkflowThread;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
@@ -28,6 +29,7 @@ class RouterInterceptor {
     @AroundInvoke
     @Nullable
     Object route(InvocationContext call) throws Exception {
+        WorkflowThread.forbid("a replicated bean");
         CallRouter router;
         try {
             router = lifecycle.running().router();

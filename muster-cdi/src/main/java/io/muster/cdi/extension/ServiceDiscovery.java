@@ -2,6 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.WorkflowCodeCheck;
 import io.muster.cdi.service.Adopted;
 import io.muster.cdi.service.AdoptionBinding;
 import io.muster.cdi.service.ServiceDeployment;
@@ -66,6 +67,7 @@ final class ServiceDiscovery {
 
     ServiceDeployment inspect(Deployment deployment, Problems problems) {
         deployment.beans().forEach(bean -> bean(bean.javaClass()));
+        WorkflowCodeCheck.check(beans, problems);
         return ServiceDeployment.inspect(beans, injected, deployment.config(), ServiceDiscovery::property, problems);
     }
 }

@@ -2,6 +2,7 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -18,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 record GroupReadiness(String name, Supplier<ClusterStatus> group) implements HealthCheck {
     @Override
     public HealthCheckResponse call() {
+        return call(Optional::empty);
+    }
+
+    /** Checks the group, and then a further reason not to be ready. */
+    HealthCheckResponse call(Supplier<Optional<String>> further) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(name);
         try {
             ClusterStatus status = group.get();
             StatusData.add(response, status);
-            return answer(response, status.reason());
+            return answer(
+                    response, Optional.ofNullable(status.reason()).or(further).orElse(null));
         } catch (NotReadyException e) {
             return answer(response.withData("phase", e.phase().name()), e.getMessage());
         }

@@ -1,6 +1,7 @@
 package io.muster.cdi.health;
 
 import io.muster.cdi.Cluster;
+import io.muster.cdi.service.ServiceRuntime;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -16,20 +17,23 @@ import org.eclipse.microprofile.health.Readiness;
 @ApplicationScoped
 public class ReadinessCheck implements HealthCheck {
     private final Cluster cluster;
+    private final ServiceRuntime runtime;
 
     /** For the proxies of the container only. */
     @SuppressWarnings("NullAway") // no method of theirs uses it
     protected ReadinessCheck() {
         this.cluster = null;
+        this.runtime = null;
     }
 
     @Inject
-    ReadinessCheck(Cluster cluster) {
+    ReadinessCheck(Cluster cluster, ServiceRuntime runtime) {
+        this.runtime = runtime;
         this.cluster = cluster;
     }
 
     @Override
     public HealthCheckResponse call() {
-        return new GroupReadiness("muster", cluster::glance).call();
+        return new GroupReadiness("muster", cluster::glance).call(runtime::unready);
     }
 }

@@ -41,6 +41,7 @@ public final class ServiceDeployment {
         bindings.add(new EntityBinding());
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
+        bindings.add(new WorkflowBinding());
         return bindings;
     }
 
@@ -53,6 +54,9 @@ public final class ServiceDeployment {
         beans.add(EntityProducers.class);
         beans.add(AdoptionInterceptor.class);
         beans.add(AdoptedLocks.class);
+        beans.add(WorkflowProducers.class);
+        beans.add(ActivityInterceptor.class);
+        beans.add(ActivityMethods.class);
         return beans;
     }
 

@@ -2,8 +2,10 @@ package io.muster.cdi.service;
 
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
+import io.muster.service.Service;
 import io.muster.service.Services;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Gives producers, interceptors and the management API access to the running services. */
@@ -16,6 +18,14 @@ public class ServiceRuntime {
 
     void set(Services running) {
         services = running;
+    }
+
+    /** Returns why a service keeps this node unready, or empty. */
+    public Optional<String> unready() {
+        Services running = services;
+        return running != null && running.runs(Service.WORKFLOWS)
+                ? running.workflows().unready()
+                : Optional.empty();
     }
 
     /** Returns the services, or throws {@link NotReadyException} before the node has started. */

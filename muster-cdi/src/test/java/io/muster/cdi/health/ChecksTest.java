@@ -15,6 +15,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.cdi.service.ServiceRuntime;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +113,7 @@ class ChecksTest {
     }
 
     private static HealthCheckResponse readiness(Cluster view) {
-        return new ReadinessCheck(view).call();
+        return new ReadinessCheck(view, new ServiceRuntime()).call();
     }
 
     private static boolean isUp(HealthCheckResponse response) {

@@ -60,6 +60,7 @@ public final class ServiceGroup<C, R> {
 
     /** Writes a command and waits for its reply. */
     public R call(C command, WriteOptions options) {
+        WorkflowThread.forbid("a service");
         return state.reply(group.call(state.encode(command), options));
     }
 
@@ -70,6 +71,7 @@ public final class ServiceGroup<C, R> {
 
     /** Writes a command without waiting. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(C command, WriteOptions options) {
+        WorkflowThread.forbid("a service");
         return group.submit(state.encode(command), options).thenApply(state::reply);
     }
 
@@ -85,6 +87,7 @@ public final class ServiceGroup<C, R> {
 
     /** Runs a query at a consistency level, within {@code muster.read.timeout}. */
     public <T extends @Nullable Object> T read(Consistency level, Supplier<T> query) {
+        WorkflowThread.forbid("a service");
         return group.read(level, node.config().calls().readTimeout(), query);
     }
 

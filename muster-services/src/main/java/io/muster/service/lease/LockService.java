@@ -10,6 +10,7 @@ import io.muster.service.base.Driver;
 import io.muster.service.base.Names;
 import io.muster.service.base.ServiceGroup;
 import io.muster.service.base.Waits;
+import io.muster.service.base.WorkflowThread;
 import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Holder;
@@ -68,6 +69,7 @@ public final class LockService implements Locks {
 
     @Override
     public ClusterLock semaphore(String name, int permits) {
+        WorkflowThread.forbid("a lock");
         String stored = stored(name);
         if (permits < 1 || permits > PERMITS_MAX) {
             throw new IllegalArgumentException(
@@ -76,12 +78,14 @@ public final class LockService implements Locks {
         return new ClusterLock() {
             @Override
             public Held acquire(Duration wait) throws InterruptedException, TimeoutException {
+                WorkflowThread.forbid("a lock");
                 return requests.acquire(stored, permits, wait)
                         .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait));
             }
 
             @Override
             public Optional<Held> tryAcquire() {
+                WorkflowThread.forbid("a lock");
                 try {
                     return requests.acquire(stored, permits, Duration.ZERO).map(Held.class::cast);
                 } catch (InterruptedException e) {
@@ -114,6 +118,7 @@ public final class LockService implements Locks {
 
     @Override
     public AutoCloseable campaign(String name, Consumer<Held> onElected) {
+        WorkflowThread.forbid("an election");
         return start(stored(name), tenure -> {
             // The callback has no other way to learn that the campaign is closing.
             tenure.onCancel(tenure.hold()::lose);

@@ -15,6 +15,7 @@ import io.muster.service.base.ServiceState;
 import io.muster.service.base.TimerDriver;
 import io.muster.service.base.Waits;
 import io.muster.service.base.Wakeup;
+import io.muster.service.base.WorkflowThread;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -196,6 +197,7 @@ final class Shards {
 
     /** Refuses a call unless this node's number of shards is the recorded one. A new cluster must first record it. */
     void verify(String group, Duration limit) {
+        WorkflowThread.forbid("an entity");
         if (verified.contains(group)) {
             return;
         }

@@ -4,6 +4,7 @@ import io.muster.cdi.extension.MusterLifecycle;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.WorkflowCodeCheck;
 import io.muster.cdi.service.ServiceDeployment;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
@@ -63,6 +64,7 @@ public class LiteLifecycle {
             (Stereotypes.isReplicated(type) ? replicated : bystanders).add(new ReflectedType<>(type, container));
         }
         Problems problems = new Problems();
+        WorkflowCodeCheck.check(application.classes(), problems);
         Config config = ConfigProvider.getConfig();
         Optional<MusterLifecycle> made = new DeploymentReader(container, config, problems)
                 .read(replicated, bystanders)

@@ -165,7 +165,7 @@ final class ClassFile {
                     index.applyAsInt(code.start() + u2(at)),
                     index.applyAsInt(code.start() + u2(at + 2)),
                     index.applyAsInt(code.start() + u2(at + 4)),
-                    u2(at + 6) != 0));
+                    u2(at + 6) == 0 ? "" : className(u2(at + 6))));
         }
         return new MethodBody(u2(code.start() - 6), instructions, handlers);
     }

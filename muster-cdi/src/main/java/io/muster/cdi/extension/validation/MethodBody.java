@@ -35,9 +35,13 @@ final class MethodBody {
     /**
      * An exception handler for the instructions from {@code start} to before {@code end}.
      *
-     * @param catches false for a {@code finally} block, which throws the exception again
+     * @param caught the internal name of the caught class; empty for a {@code finally} block, which throws again
      */
-    record Handler(int start, int end, int target, boolean catches) {
+    record Handler(int start, int end, int target, String caught) {
+        boolean catches() {
+            return !caught.isEmpty();
+        }
+
         boolean covers(int index) {
             return start <= index && index < end;
         }

@@ -1,0 +1,46 @@
+package io.muster.cdi;
+
+import io.muster.service.workflow.Backoff;
+import jakarta.enterprise.util.Nonbinding;
+import jakarta.interceptor.InterceptorBinding;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares a method of a bean as an activity. When workflow code calls it, it runs on another thread and its outcome is
+ * recorded, so that a replay does not run it again. Any other caller calls it directly.
+ *
+ * <p>An activity runs at least once. In the durations, {@code ${key:default}} is replaced.
+ */
+@Documented
+@InterceptorBinding
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.TYPE})
+public @interface Activity {
+    /** {@return the stored name; by default {@code Class.method}} */
+    @Nonbinding
+    String name() default "";
+
+    /** {@return the further attempts after a failed one} */
+    @Nonbinding
+    int retries() default 0;
+
+    /** {@return how the delay between attempts grows} */
+    @Nonbinding
+    Backoff backoff() default Backoff.EXPONENTIAL;
+
+    /** {@return the delay before the first retry} */
+    @Nonbinding
+    String delay() default "1s";
+
+    /** {@return the time after which an attempt is interrupted and fails} */
+    @Nonbinding
+    String timeout() default "5m";
+
+    /** {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} */
+    @Nonbinding
+    boolean sql() default false;
+}

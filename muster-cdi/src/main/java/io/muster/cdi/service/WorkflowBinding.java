@@ -1,0 +1,218 @@
+package io.muster.cdi.service;
+
+import io.muster.MusterConfig;
+import io.muster.cdi.Activity;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Workflow;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.base.Driver;
+import io.muster.service.flow.ActivityType;
+import io.muster.service.flow.Ending;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.Workflows;
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.context.NormalScope;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.inject.Scope;
+import java.lang.System.Logger.Level;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, checks and registers {@link Workflow} beans and {@link Activity} methods. */
+final class WorkflowBinding implements ServiceBinding {
+    /** Applies the checks of the registration at deployment. Its code is never called. */
+    private final WorkflowCatalog trial = new WorkflowCatalog();
+
+    private final Map<Class<?>, WorkflowOptions> workflows = new LinkedHashMap<>();
+    private final List<Found> activities = new ArrayList<>();
+    private volatile boolean instantiated;
+
+    private record Found(Class<?> bean, Method method, String name, ActivityOptions options) {}
+
+    @Override
+    public void inspect(InjectionSite site, Inspection inspection) {
+        if (site.rawType() == Workflows.class) {
+            inspection.enable(Service.WORKFLOWS);
+        }
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        Workflow workflow = bean.getAnnotation(Workflow.class);
+        if (workflow != null) {
+            inspection.enable(Service.WORKFLOWS);
+            workflow(bean, workflow, inspection);
+        }
+        if (bean.isAnnotationPresent(Activity.class)) {
+            inspection
+                    .problems()
+                    .error(1673, bean.getSimpleName(), "has @Activity on the class. Put it on each method");
+        }
+        for (Method method : Inspection.methods(bean)) {
+            Activity activity = method.getAnnotation(Activity.class);
+            if (activity != null) {
+                activity(bean, method, activity, inspection);
+            } else if (declaredAbove(bean, method)) {
+                inspection
+                        .problems()
+                        .error(
+                                1673,
+                                bean.getSimpleName() + "." + method.getName(),
+                                "overrides an @Activity, so every replay would run it. Repeat the annotation");
+            }
+        }
+    }
+
+    private static boolean declaredAbove(Class<?> type, Method method) {
+        return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .filter(parent -> parent != Object.class)
+                .anyMatch(parent -> Inspection.declared(parent::getDeclaredMethods).stream()
+                                .anyMatch(other -> other.getName().equals(method.getName())
+                                        && other.isAnnotationPresent(Activity.class)
+                                        && Arrays.equals(other.getParameterTypes(), method.getParameterTypes()))
+                        || declaredAbove(parent, method));
+    }
+
+    private void workflow(Class<?> bean, Workflow annotation, Inspection inspection) {
+        String where = bean.getSimpleName() + ".run";
+        Problems problems = inspection.problems();
+        if (!WorkflowCode.class.isAssignableFrom(bean)) {
+            problems.error(1670, where, "is missing from a @Workflow. Implement " + WorkflowCode.class.getName());
+            return;
+        }
+        if (Stream.of(bean.getAnnotations())
+                .map(Annotation::annotationType)
+                .anyMatch(type -> type != Dependent.class
+                        && (type == Replicated.class
+                                || type.isAnnotationPresent(NormalScope.class)
+                                || type.isAnnotationPresent(Scope.class)))) {
+            problems.error(1670, where, "needs a new instance for each replay. Remove the scope from the class");
+        }
+        try {
+            WorkflowOptions options = new WorkflowOptions(
+                    annotation.name().isEmpty() ? bean.getSimpleName() : annotation.name(),
+                    annotation.version(),
+                    duration("retention", annotation.retention(), inspection));
+            trial.add(bean, options, replay -> new Ending.Parked("", null, -1));
+            workflows.put(bean, options);
+        } catch (IllegalArgumentException e) {
+            problems.error(1671, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void activity(Class<?> bean, Method method, Activity annotation, Inspection inspection) {
+        String where = bean.getSimpleName() + "." + method.getName();
+        Problems problems = inspection.problems();
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0
+                || Modifier.isFinal(bean.getModifiers())) {
+            problems.error(
+                    1673,
+                    where,
+                    "cannot be intercepted, so every replay would run it. Make it a method that is not private, static"
+                            + " or final, in a class that is not final");
+        } else if (bean.isAnnotationPresent(Workflow.class) || bean.isAnnotationPresent(Replicated.class)) {
+            problems.error(
+                    1673,
+                    where,
+                    "is an activity in a workflow or a replicated bean. Move it to another bean, and inject that");
+        }
+        if (annotation.sql()) {
+            SqlBinding.check(bean, method, 1674, inspection);
+        }
+        try {
+            String name = annotation.name().isEmpty() ? where : annotation.name();
+            ActivityOptions options = new ActivityOptions(
+                    annotation.retries(),
+                    annotation.backoff(),
+                    duration("delay", annotation.delay(), inspection),
+                    duration("timeout", annotation.timeout(), inspection),
+                    annotation.sql());
+            trial.add(name, options, method, arguments -> null);
+            activities.add(new Found(bean, method, name, options));
+        } catch (IllegalArgumentException e) {
+            problems.error(1672, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Duration duration(String attribute, String text, Inspection inspection) {
+        try {
+            return MusterConfig.duration(inspection.expand(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(attribute + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess beans) {
+        if (!services.runs(Service.WORKFLOWS)) {
+            return;
+        }
+        WorkflowCatalog catalog = (WorkflowCatalog) services.workflowRegistry();
+        catalog.hold(true);
+        ActivityMethods methods =
+                beans.container().createInstance().select(ActivityMethods.class).get();
+        for (Found found : activities) {
+            Bean<?> bean = beans.find(found.bean());
+            Method method = found.method();
+            method.setAccessible(true);
+            ActivityType.Body body = arguments -> beans.<Object, @Nullable Object>use(
+                    erased(bean), target -> BeanAccess.invoke(method, target, arguments));
+            methods.add(found.bean(), method, catalog.add(found.name(), found.options(), method, body));
+        }
+        workflows.forEach((type, options) -> {
+            Bean<?> bean = beans.find(type);
+            catalog.add(type, options, replay -> {
+                instantiateActivities(beans);
+                return beans.use(bean, code -> replay.apply((WorkflowCode<?, ?>) code));
+            });
+        });
+        catalog.onParked(event -> {
+            Event<WorkflowParked> events = beans.container().getEvent().select(WorkflowParked.class);
+            var unused = events.fireAsync(event);
+            events.fire(event);
+        });
+    }
+
+    @SuppressWarnings("unchecked") // the bean is only asked for instances
+    private static Bean<Object> erased(Bean<?> bean) {
+        return (Bean<Object>) bean;
+    }
+
+    /** Otherwise a bean would be created by its first call, where the services refuse its initialization. */
+    private void instantiateActivities(BeanAccess beans) {
+        if (instantiated) {
+            return;
+        }
+        for (Class<?> type : activities.stream().map(Found::bean).distinct().toList()) {
+            try {
+                beans.use(beans.find(type), instance -> true);
+            } catch (Exception e) {
+                Driver.LOG.log(Level.WARNING, "the activities of " + type.getName() + " cannot be created", e);
+            }
+        }
+        instantiated = true;
+    }
+
+    @Override
+    public void start(Services services, BeanAccess beans) {
+        if (services.runs(Service.WORKFLOWS)) {
+            ((WorkflowCatalog) services.workflowRegistry()).hold(false);
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.muster.service.journal;
+
+import io.muster.Consistency;
+import io.muster.OverloadedException;
+import io.muster.WriteOptions;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Driver;
+import io.muster.service.base.Names;
+import io.muster.service.flow.Payloads;
+import io.muster.service.flow.Refusals;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.flow.WorkflowEngine;
+import io.muster.service.flow.WorkflowType;
+import io.muster.service.shard.PartClient;
+import io.muster.service.shard.ShardId;
+import io.muster.service.sql.SqlSteps;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowMismatch;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
+final class JournalEngine implements WorkflowEngine {
+    /** The room that a start or a signal needs besides its value. */
+    private static final int ROW_BYTES = 1000;
+
+    /** A trim frees more than it must, so that the next starts need none. */
+    private static final int TRIM_BYTES = 64 << 10;
+
+    private final PartClient<JournalState, JournalCommand, JournalReply> client;
+    private final WorkflowCatalog catalog;
+    private final SqlSteps sql;
+    private final ActivityPermits permits;
+    private final WorkflowTelemetry telemetry;
+    private final Verifier verifier;
+
+    JournalEngine(
+            PartClient<JournalState, JournalCommand, JournalReply> client, WorkflowCatalog catalog, SqlSteps sql) {
+        this.client = client;
+        this.catalog = catalog;
+        this.sql = sql;
+        this.permits = new ActivityPermits(client.node().host());
+        this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
+        this.verifier = new Verifier(this, client.node());
+    }
+
+    WorkflowCatalog catalog() {
+        return catalog;
+    }
+
+    SqlSteps sql() {
+        return sql;
+    }
+
+    ActivityPermits permits() {
+        return permits;
+    }
+
+    WorkflowTelemetry telemetry() {
+        return telemetry;
+    }
+
+    Verifier verifier() {
+        return verifier;
+    }
+
+    List<ShardId> shards() {
+        return client.layout().all().stream()
+                .filter(shard -> shard.group().equals(ShardId.DEFAULT_GROUP))
+                .toList();
+    }
+
+    /** Returns the number of executions in a state, in this node's replicas. */
+    long count(WorkflowState state) {
+        return shards().stream()
+                .mapToLong(shard -> client.peek(shard, logic -> logic.tables().count(state)))
+                .sum();
+    }
+
+    private ShardId shard(RunKey key) {
+        return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
+    }
+
+    <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<JournalTables, T> query) {
+        return client.read(shard, level, state -> query.apply(state.tables()));
+    }
+
+    private @Nullable Execution execution(RunKey key, ShardId shard, Consistency level) {
+        return this.<@Nullable Execution>read(shard, level, tables -> tables.executions.find(key));
+    }
+
+    private JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
+        JournalReply reply = client.call(shard, command, options);
+        return switch (reply.status()) {
+            case OK -> reply;
+            case UNKNOWN -> throw Refusals.unknown(key.type(), key.key());
+            case CLOSED -> throw Refusals.closed(key.type(), key.key());
+            case CONFLICT -> throw Refusals.conflict(key.type(), key.key());
+        };
+    }
+
+    private void call(RunKey key, JournalCommand command) {
+        call(key, shard(key), command, client.options());
+    }
+
+    /** Refuses new work in a full shard, after the journals of closed executions have been dropped. */
+    private void makeRoom(ShardId shard, long bytes) {
+        try {
+            client.checkRoom(shard, bytes);
+        } catch (OverloadedException full) {
+            if (read(shard, Consistency.LOCAL, tables -> tables.firstDroppable() != null)) {
+                client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
+            }
+            // This replica may be behind.
+            read(shard, Consistency.LINEARIZABLE, tables -> true);
+            client.checkRoom(shard, bytes);
+        }
+    }
+
+    @Override
+    public String start(WorkflowType type, String name, Bytes input) {
+        RunKey key = new RunKey(type.name(), name);
+        ShardId shard = shard(key);
+        try {
+            makeRoom(shard, input.size() + ROW_BYTES);
+        } catch (OverloadedException full) {
+            if (execution(key, shard, Consistency.LOCAL) == null) {
+                throw full;
+            }
+        }
+        long hash = ByteBuffer.wrap(Payloads.sha256(input.array())).getLong();
+        JournalCommand start = new JournalCommand.Start(key, Origin.Spec.of(type, input), hash, null);
+        UUID runId =
+                Objects.requireNonNull(call(key, shard, start, client.options()).runId());
+        telemetry.linkStart(key, runId);
+        return runId.toString();
+    }
+
+    @Override
+    public Optional<Snapshot> find(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        return Optional.ofNullable(
+                this.<@Nullable Snapshot>read(shard(key), Consistency.LINEARIZABLE, tables -> tables.snapshot(key)));
+    }
+
+    @Override
+    public Snapshot await(String type, String name, Duration limit) throws InterruptedException {
+        RunKey key = new RunKey(type, name);
+        Snapshot first = find(type, name).orElseThrow(() -> Refusals.unknown(type, name));
+        if (first.info().state().closed() || !limit.isPositive()) {
+            return first;
+        }
+        Optional<Snapshot> closed = client.<Snapshot>await(shard(key), key, limit, state -> {
+            Execution run = state.tables().executions.find(key);
+            return run != null && run.state().closed() ? state.tables().snapshot(key) : null;
+        });
+        return closed.or(() -> find(type, name)).orElseThrow(() -> Refusals.unknown(type, name));
+    }
+
+    @Override
+    public List<HistoryEntry> history(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        JournalTables.Copy copy = this.<JournalTables.@Nullable Copy>read(
+                shard(key), Consistency.LINEARIZABLE, tables -> tables.copy(key));
+        if (copy == null) {
+            throw Refusals.unknown(type, name);
+        }
+        return copy.slots().entrySet().stream()
+                .map(slot -> slot.getValue().entry(slot.getKey()))
+                .toList();
+    }
+
+    /** A refusal in apply would be kept under the idempotency key, so what can pass is refused before the write. */
+    @Override
+    public void signal(String type, String name, String signal, Bytes value, @Nullable String idempotencyKey) {
+        RunKey key = new RunKey(type, name);
+        ShardId shard = shard(key);
+        Execution run = execution(key, shard, Consistency.LINEARIZABLE);
+        if (run == null) {
+            throw Refusals.unknown(type, name);
+        }
+        // A signal that is awaited lets accepted work finish, so no bound applies to it.
+        if (!run.state().closed() && !read(shard, Consistency.LOCAL, tables -> tables.awaits(run, signal))) {
+            if (read(shard, Consistency.LOCAL, tables -> tables.unread(key).size()) >= JournalTables.SIGNALS_MAX) {
+                throw new OverloadedException(
+                        "the buffer of " + JournalTables.SIGNALS_MAX + " unread signals of workflow " + key,
+                        Driver.IDLE,
+                        null);
+            }
+            makeRoom(shard, value.size() + ROW_BYTES);
+        }
+        WriteOptions options = client.options();
+        if (idempotencyKey != null) {
+            byte[] scoped = Payloads.sha256((run.origin().runId() + idempotencyKey).getBytes(StandardCharsets.UTF_8));
+            options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
+        }
+        call(key, shard, new JournalCommand.Signal(key, signal, value), options);
+    }
+
+    @Override
+    public void cancel(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        call(key, new JournalCommand.Cancel(key));
+    }
+
+    @Override
+    public void terminate(String type, String name, String reason) {
+        RunKey key = new RunKey(type, name);
+        call(key, new JournalCommand.Terminate(key, reason));
+    }
+
+    @Override
+    public void resume(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        call(key, new JournalCommand.Resume(key));
+    }
+
+    @Override
+    public WorkflowPage list(WorkflowQuery query) {
+        RunKey after = parse(query.cursor());
+        int limit = query.limit();
+        List<WorkflowInfo> found = shards().stream()
+                .flatMap(shard ->
+                        read(shard, Consistency.LINEARIZABLE, tables -> tables.page(query, after, limit + 1)).stream())
+                .sorted(Comparator.comparing(WorkflowInfo::type).thenComparing(WorkflowInfo::key))
+                .toList();
+        if (found.size() <= limit) {
+            return new WorkflowPage(found, "");
+        }
+        WorkflowInfo last = found.get(limit - 1);
+        byte[] cursor = (last.type() + '\0' + last.key()).getBytes(StandardCharsets.UTF_8);
+        return new WorkflowPage(
+                found.subList(0, limit), Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
+    }
+
+    private static RunKey parse(String cursor) {
+        if (cursor.isEmpty()) {
+            return new RunKey("", "");
+        }
+        String[] parts = cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
+                ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)
+                : new String[0];
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("'" + Names.shown(cursor, 40)
+                    + "' is not a cursor: pass that of the previous page, or none for the first");
+        }
+        return new RunKey(parts[0], parts[1]);
+    }
+
+    @Override
+    public List<WorkflowMismatch> verify() {
+        return verifier.verify();
+    }
+
+    @Override
+    public Optional<String> unready() {
+        return verifier.unready();
+    }
+}

@@ -1,0 +1,139 @@
+package io.muster.service.journal;
+
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Timers;
+import io.muster.service.flow.Fault;
+import io.muster.service.shard.PartContext;
+import io.muster.service.shard.PartLogic;
+import io.muster.service.shard.PartTables;
+import io.muster.service.shard.ShardPart;
+import io.muster.service.workflow.WorkflowState;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
+final class JournalState implements PartLogic<JournalCommand, JournalReply> {
+    static final ShardPart<JournalState, JournalCommand, JournalReply> PART =
+            ShardPart.of("workflow", JournalCommand.class, JournalReply.class, JournalState::new);
+
+    private static final int DROPS_PER_ENTRY = 64;
+
+    private final JournalTables tables;
+
+    private JournalState(PartTables declared) {
+        tables = new JournalTables(declared);
+    }
+
+    JournalTables tables() {
+        return tables;
+    }
+
+    @Override
+    public JournalReply apply(JournalCommand command, PartContext<JournalCommand> context) {
+        JournalReply reply =
+                switch (command) {
+                    case JournalCommand.Advance advance ->
+                        change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
+                    case JournalCommand.Start start -> start(start, context);
+                    case JournalCommand.Signal signal ->
+                        change(signal.key(), context, run -> run.signal(signal.name(), signal.value()));
+                    case JournalCommand.Cancel cancel -> change(cancel.key(), context, Transition::cancel);
+                    case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
+                    case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
+                    case JournalCommand.ChildEnded child ->
+                        change(tables.keyOf(child.serial()), context, run -> run.childEnded(child));
+                    case JournalCommand.Trim trim -> trim(trim.bytes(), context);
+                };
+        for (int i = 0; i < DROPS_PER_ENTRY && tables.firstDroppable() != null && context.full(); i++) {
+            trim(1, context);
+        }
+        return reply;
+    }
+
+    private JournalReply change(
+            @Nullable RunKey key, PartContext<JournalCommand> context, Consumer<Transition> change) {
+        Execution run = key == null ? null : tables.executions.find(key);
+        if (key == null || run == null) {
+            return JournalReply.UNKNOWN;
+        }
+        if (run.state().closed()) {
+            return JournalReply.CLOSED;
+        }
+        // The stored key, so that the indexes do not keep a copy from each command.
+        Transition transition =
+                new Transition(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
+        change.accept(transition);
+        transition.save();
+        return JournalReply.OK;
+    }
+
+    private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
+        Execution existing = tables.executions.find(start.key());
+        Origin.Parent parent = start.parent();
+        if (existing != null && parent != null) {
+            Fault taken = new Fault(WorkflowState.FAILED.name(), "another execution has the key " + start.key());
+            context.send(
+                    parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), Bytes.EMPTY, taken));
+        }
+        if (existing != null) {
+            return existing.origin().inputHash() == start.inputHash()
+                    ? new JournalReply(JournalReply.Status.OK, existing.origin().runId())
+                    : JournalReply.CONFLICT;
+        }
+        // A child that starts again after a restore keeps the keys of its SQL steps.
+        UUID runId = parent == null
+                ? context.entry().nextUuid()
+                : UUID.nameUUIDFromBytes(start.key().key().getBytes(StandardCharsets.UTF_8));
+        long now = context.entry().time().toEpochMilli();
+        long token = context.token();
+        Origin origin =
+                new Origin(tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, now, token, parent);
+        tables.executions.put(
+                start.key(),
+                new Execution(
+                        origin,
+                        WorkflowState.RUNNING,
+                        Execution.Cancel.NONE,
+                        null,
+                        0,
+                        0,
+                        token,
+                        now,
+                        "",
+                        "",
+                        "",
+                        -1,
+                        Bytes.EMPTY));
+        context.wakeWorker(new Notice.Ready(origin.serial()));
+        context.wakeWorker(new Notice.Started(start.key().type()));
+        return new JournalReply(JournalReply.Status.OK, runId);
+    }
+
+    private JournalReply trim(long bytes, PartContext<JournalCommand> context) {
+        long freed = 0;
+        for (RunKey key = tables.firstDroppable(); key != null && freed < bytes; key = tables.firstDroppable()) {
+            Execution closed = tables.executions.require(key);
+            freed += closed.bytes();
+            Transition transition = new Transition(tables, context, key, closed);
+            transition.dropJournal();
+            transition.save();
+        }
+        return JournalReply.OK;
+    }
+
+    @Override
+    public void tick(PartContext<JournalCommand> context) {
+        for (Slot.Key timer : tables.timers.takeDue(context.entry().time(), Timers.PER_TICK)) {
+            RunKey key = tables.keyOf(timer.serial());
+            if (key != null && timer.slot() == JournalTables.RETENTION) {
+                new Transition(tables, context, key, tables.executions.require(key)).dropJournal();
+                tables.executions.remove(key);
+            } else {
+                change(key, context, run -> run.fire(timer.slot()));
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.muster.service.journal;
+
+import io.muster.MusterNode;
+import io.muster.service.base.ServiceModule;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.flow.WorkflowClient;
+import io.muster.service.shard.ShardModule;
+import io.muster.service.shard.ShardPart;
+import io.muster.service.sql.SqlSteps;
+import io.muster.service.workflow.Workflows;
+import io.muster.spi.CommandHandler;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
+public final class WorkflowModule implements ServiceModule {
+    /** The part that every shard declares. */
+    public static final ShardPart<?, ?, ?> PART = JournalState.PART;
+
+    private final ShardModule shards;
+    private final SqlSteps sql;
+    private final WorkflowCatalog catalog = new WorkflowCatalog();
+    private volatile @Nullable JournalEngine engine;
+
+    /** Creates the module. */
+    public WorkflowModule(ShardModule shards, SqlSteps sql) {
+        this.shards = shards;
+        this.sql = sql;
+    }
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of();
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        JournalEngine started = new JournalEngine(shards.client(JournalState.PART), catalog, sql);
+        engine = started;
+        started.telemetry().gauges(started::count, started.permits());
+        started.verifier().start();
+        shards.lead(JournalState.PART, leader -> new JournalWorker(started, leader));
+    }
+
+    private JournalEngine engine() {
+        return Objects.requireNonNull(engine, "the workflows have not started");
+    }
+
+    /** Returns the callers' view. */
+    public Workflows workflows() {
+        return new WorkflowClient(catalog, engine());
+    }
+
+    /** Returns the code that this node has. */
+    public WorkflowCatalog catalog() {
+        return catalog;
+    }
+
+    @Override
+    public void stop() {
+        engine().verifier().stop();
+    }
+}
