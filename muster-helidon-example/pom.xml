@@ -17,7 +17,8 @@
   <properties>
     <module.name>io.muster.example</module.name>
     <!-- Manifests of Helidon jars list neighbours that a Maven repository keeps elsewhere: not ours to mend. -->
-    <javac.lint>all,-processing,-path</javac.lint>
+    <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
+    <javac.lint>all,-processing,-path,-classfile</javac.lint>
   </properties>
 
   <dependencyManagement>
