@@ -25,6 +25,7 @@
     <module>muster-mvstore</module>
     <module>muster-services</module>
     <module>muster-cdi</module>
+    <module>muster-cli</module>
     <module>muster-helidon-example</module>
     <module>muster-bench</module>
   </modules>
@@ -53,6 +54,7 @@
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
     <msgpack.version>0.9.12</msgpack.version>
+    <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
     <cdi-api.version>4.0.1</cdi-api.version>
@@ -93,6 +95,7 @@
     <jar-plugin.version>3.5.0</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <resources-plugin.version>3.4.0</resources-plugin.version>
+    <shade-plugin.version>3.6.1</shade-plugin.version>
     <site-plugin.version>3.21.0</site-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
     <spotless-plugin.version>3.0.0</spotless-plugin.version>

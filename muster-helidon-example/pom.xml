@@ -101,6 +101,13 @@
       <version>${helidon-scheduling.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The process tests run its jar. -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -64,7 +64,7 @@ stop() {
 
 start_node() {
     local id=n$1
-    setsid "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
+    MUSTER_MANAGEMENT_ADMIN_TOKEN=$(cat "$data/token") setsid "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
         -Dserver.port=$((http_base + $1)) -Dmuster.node.id="$id" -Dmuster.node.port=$((cluster_base + $1)) \
         ${peers:+"-Dmuster.peers=$peers"} -Dmuster.data.dir="$data/$id" -Dmuster.auth.secret-file="$data/secret" \
         -jar "$jar" >"$data/$id.log" 2>&1 &
@@ -106,6 +106,8 @@ fi
 echo "$nodes" >"$data/nodes"
 # The nodes authenticate each other and encrypt their traffic with this secret.
 [ -s "$data/secret" ] || (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$data/secret")
+# This token opens the management API and the dashboard.
+[ -s "$data/token" ] || (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$data/token")
 peers=
 if [ "$nodes" -gt 1 ]; then
     peers=$(for i in $(seq 1 "$nodes"); do printf '%sn%d=127.0.0.1:%d' "${sep:-}" "$i" $((cluster_base + i)); sep=,; done)
@@ -128,6 +130,9 @@ last=$((http_base + nodes))
 echo "Leader: $(leader)"
 cat <<TXT
 
+Dashboard: http://127.0.0.1:8081/muster/ui
+  Sign in with the token that this command prints: cat $data/token
+
 Try:
   curl -X PUT -H 'Content-Type: text/plain' -d hello http://127.0.0.1:8081/kv/greeting
   curl http://127.0.0.1:$last/kv/greeting
@@ -137,6 +142,7 @@ Try:
   curl http://127.0.0.1:$last/wallets/ann
   curl http://127.0.0.1:$last/singletons/pulse
   curl http://127.0.0.1:$last/schedules/latest/records
+  $root/muster-cli/muster members --url 127.0.0.1:8081 --token-file $data/token
 
 Start an order and approve it, see which node runs it, kill that node, and watch the order finish on another:
   curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900,"sleepMs":30000,"approvalMs":60000}' http://127.0.0.1:8081/orders/o1

@@ -237,6 +237,16 @@
     </subpackage>
   </subpackage>
 
+  <!-- The command line uses the API, the management client and JSON. -->
+  <subpackage name="cli">
+    <allow pkg="picocli"/>
+    <allow pkg="org.msgpack"/>
+    <allow pkg="io.muster" exact-match="true"/>
+    <allow class="io.muster.spi.Storage"/>
+    <allow class="io.muster.apply.Envelope"/>
+    <allow pkg="io.muster.service"/>
+  </subpackage>
+
   <!-- Benchmarks measure internal classes too. -->
   <subpackage name="bench">
     <allow pkg="jakarta"/>

@@ -2,8 +2,11 @@ package io.muster;
 
 import io.muster.spi.NodeFactory;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The description of a backup, which {@link Administration#backup} writes and {@link DataDirectory#restore} reads.
@@ -30,6 +33,19 @@ public record Backup(Instant time, String clusterName, String nodeId, List<Part>
      */
     public static Backup verify(InputStream in) {
         return NodeFactory.installed().verify(in);
+    }
+
+    /**
+     * Stores a backup from any source as {@link Administration#backup(Path, int, java.time.Duration)} does.
+     *
+     * @param directory a directory for the backups of one cluster; created if missing
+     * @param keep how many backups remain, including the new one; at least 1
+     * @param source writes the backup to the given stream
+     * @return the new file
+     * @throws BackupException if the backup fails; no older backup is deleted then
+     */
+    public static Path write(Path directory, int keep, Function<OutputStream, Backup> source) {
+        return BackupFiles.write(directory, keep, source);
     }
 
     /** Returns a one-line description. */

@@ -457,6 +457,7 @@ public final class ConfigKeys {
         keys.add(TelemetryKeys.SAMPLE_EVERY);
         keys.add(ClockKeys.MAX_SKEW);
         keys.addAll(SecurityKeys.ALL);
+        keys.addAll(ManagementKeys.ALL);
         keys.addAll(ServiceKeys.ALL);
         keys.addAll(ShardKeys.ALL);
         return keys;

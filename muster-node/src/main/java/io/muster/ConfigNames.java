@@ -31,6 +31,9 @@ final class ConfigNames {
     private static final Pattern OTHER_WORDS_FOR_DIRECTORY =
             Pattern.compile("muster(data|storage)?(dir|directory|path|folder)");
 
+    /** The variables of the command line, also in the spelling that some configuration sources give them. */
+    private static final Set<String> COMMAND_LINE = Set.of("MUSTER_URL", "MUSTER_TOKEN", "muster.url", "muster.token");
+
     private final ConfigValues values;
 
     ConfigNames(ConfigValues values) {
@@ -51,7 +54,10 @@ final class ConfigNames {
         boolean warn = values.choice(ConfigKeys.CONFIG_UNKNOWN).equals("warn");
         for (String name : new TreeSet<>(names)) {
             String bare = PROFILE.matcher(name).replaceFirst("");
-            if (ConfigKeys.known(bare) || ConfigLists.isElement(bare) || injected(name)) {
+            if (ConfigKeys.known(bare)
+                    || ConfigLists.isElement(bare)
+                    || injected(name)
+                    || COMMAND_LINE.contains(name)) {
                 continue;
             }
             if (name.startsWith("muster.")) {

@@ -48,6 +48,7 @@ final class ConfigRules {
                     "the production preset requires fsync before acknowledging: use group");
         }
         SecurityKeys.check(values);
+        ManagementKeys.check(values);
         checkLeadership(config);
         checkPeersTogether(config);
         checkEmpty(config);

@@ -3,9 +3,11 @@ package io.muster;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.Storage;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -57,6 +59,15 @@ public interface DataDirectory {
      * @throws StorageException if an I/O operation fails, or a newer version wrote the log
      */
     void dump(Consumer<? super Entry> each);
+
+    /**
+     * Lists the log records like {@link #dump}, each with its payload. The payloads of a custom log are empty.
+     *
+     * @param each receives each record and a read-only buffer that is valid during the call
+     */
+    default void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each) {
+        dump(entry -> each.accept(entry, ByteBuffer.allocate(0)));
+    }
 
     /**
      * Prepares a node with damaged data to rejoin its cluster. Does nothing if there is no damage.

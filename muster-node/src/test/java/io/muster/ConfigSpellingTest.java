@@ -45,6 +45,7 @@ class ConfigSpellingTest {
                     case "muster.auth.secondary-secret" -> Map.of("muster.auth.secret", sample(key));
                     case "muster.tls.certificate", "muster.tls.key", "muster.tls.ca", "muster.tls.password" ->
                         Map.of("muster.tls.certificate", "c", "muster.tls.key", "k", "muster.tls.ca", "a");
+                    case "muster.backup.cron" -> Map.of("muster.backup.directory", "b");
                     default -> Map.<String, String>of();
                 };
         return keys.isEmpty()

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,11 @@ public final class LogCheck {
      * @throws LogFailedException if a file is no segment, or a newer version wrote it
      */
     public static void dump(LogDevice device, Consumer<? super Entry> each) {
+        dumpPayloads(device, (entry, payload) -> each.accept(entry));
+    }
+
+    /** Shows the records like {@link #dump}, each with a payload that is valid during the call. */
+    public static void dumpPayloads(LogDevice device, BiConsumer<? super Entry, ByteBuffer> each) {
         LogWalk.Visitor records = new LogWalk.Visitor() {
             @Override
             public void batch(Segment segment, int offset, ByteBuffer payload) {
@@ -125,14 +131,17 @@ public final class LogCheck {
                 while (length > 0) {
                     int type = RecordFormat.type(payload, at);
                     if (type != LocalRecord.LINK && type != LocalRecord.CHECKPOINT) {
-                        each.accept(new Entry(
-                                segment.name(),
-                                (long) offset + Batch.HEADER + at,
-                                RecordFormat.group(payload, at),
-                                LocalRecord.nameOf(type),
-                                RecordFormat.term(payload, at),
-                                RecordFormat.index(payload, at),
-                                length - RecordFormat.HEADER));
+                        each.accept(
+                                new Entry(
+                                        segment.name(),
+                                        (long) offset + Batch.HEADER + at,
+                                        RecordFormat.group(payload, at),
+                                        LocalRecord.nameOf(type),
+                                        RecordFormat.term(payload, at),
+                                        RecordFormat.index(payload, at),
+                                        length - RecordFormat.HEADER),
+                                payload.slice(at + RecordFormat.HEADER, length - RecordFormat.HEADER)
+                                        .asReadOnlyBuffer());
                     }
                     at += length;
                     length = RecordFormat.validLength(payload.position(at));

@@ -1,5 +1,6 @@
 package io.muster.service;
 
+import io.muster.Backup;
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
@@ -23,6 +24,8 @@ import io.muster.service.task.TaskModule;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.Workflows;
 import io.muster.spi.CommandHandler;
+import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -54,6 +58,7 @@ public final class Services implements AutoCloseable {
     private final Map<Service, ServiceModule> modules = new EnumMap<>(Service.class);
     private final AtomicBoolean closed = new AtomicBoolean();
     private final JdbcSteps sql;
+    private final Optional<BackupSchedule> backups;
     private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
     private volatile boolean ownsNode;
@@ -63,6 +68,10 @@ public final class Services implements AutoCloseable {
         this.sql = new JdbcSteps(config.node().clusterName());
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
+        }
+        this.backups = BackupSchedule.of(config);
+        if (backups.isPresent()) {
+            modules.computeIfAbsent(Service.LOCKS, this::create);
         }
     }
 
@@ -147,6 +156,9 @@ public final class Services implements AutoCloseable {
             shardsAnd(modules.values()).forEach(module -> module.start(running));
         }
         node = running;
+        if (runs(Service.LOCKS)) {
+            backups.ifPresent(schedule -> schedule.register(this));
+        }
     }
 
     /**
@@ -221,6 +233,20 @@ public final class Services implements AutoCloseable {
                     "node '" + id + "' runs no shards: call a node that runs entities or workflows");
         }
         return shardModule().sharding();
+    }
+
+    /**
+     * Writes a backup of all groups. If this node runs shards, it does so through {@link Sharding#backup}.
+     *
+     * @param out receives the backup, and is not closed
+     * @param timeout how long the snapshots may take
+     * @return the description of the backup
+     * @throws io.muster.MusterException if the backup fails
+     */
+    public Backup backup(OutputStream out, Duration timeout) {
+        return runsShards()
+                ? sharding().backup(out, timeout)
+                : node().administration().backup(out, timeout);
     }
 
     /**

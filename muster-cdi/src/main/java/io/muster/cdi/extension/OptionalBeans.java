@@ -28,6 +28,7 @@ final class OptionalBeans {
                 "jakarta.ws.rs.ext.ExceptionMapper",
                 List.of(
                         "io.muster.cdi.rest.MusterExceptionMapper",
+                        "io.muster.cdi.rest.ManagementResource",
                         "io.muster.cdi.rest.SessionFilter",
                         "io.muster.cdi.rest.StatusResource"));
         BY_API.put("org.eclipse.microprofile.metrics.MetricRegistry", List.of("io.muster.cdi.metrics.NodeGauges"));

@@ -1,8 +1,8 @@
 /**
- * Error responses, the status resource and client sessions, registered only if Jakarta REST is present.
+ * Error responses, the management API and client sessions, registered only if Jakarta REST is present.
  *
  * <p>This package is internal: it may change in any release. The exceptions are {@code MusterExceptionMapper},
- * {@code SessionFilter} and {@code StatusResource}, which are public API.
+ * {@code ManagementResource}, {@code SessionFilter} and {@code StatusResource}, which are public API.
  */
 @NullMarked
 package io.muster.cdi.rest;

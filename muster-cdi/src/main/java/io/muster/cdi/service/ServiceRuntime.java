@@ -4,19 +4,28 @@ import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.admin.ManagementApi;
+import io.muster.service.management.Setting;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Objects;
 import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.eclipse.microprofile.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /** Gives producers, interceptors and the management API access to the running services. */
 @ApplicationScoped
 public class ServiceRuntime {
     private volatile @Nullable Services services;
+    private volatile @Nullable ManagementApi management;
 
     /** Called by the container. */
     public ServiceRuntime() {}
 
     void set(Services running) {
+        Config config = ConfigProvider.getConfig();
+        management = new ManagementApi(running, key -> setting(config, key));
         services = running;
     }
 
@@ -26,6 +35,19 @@ public class ServiceRuntime {
         return running != null && running.runs(Service.WORKFLOWS)
                 ? running.workflows().unready()
                 : Optional.empty();
+    }
+
+    private static Optional<Setting> setting(Config config, String key) {
+        ConfigValue found = config.getConfigValue(key);
+        return Optional.ofNullable(found.getValue())
+                .filter(value -> !value.isEmpty())
+                .map(value -> new Setting(key, value, String.valueOf(found.getSourceName())));
+    }
+
+    /** Returns the management API, or throws {@link NotReadyException} before the node has started. */
+    public ManagementApi management() {
+        services();
+        return Objects.requireNonNull(management);
     }
 
     /** Returns the services, or throws {@link NotReadyException} before the node has started. */

@@ -30,6 +30,7 @@ import io.muster.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,13 +76,18 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     @Override
     public void dump(Consumer<? super Entry> each) {
+        dumpPayloads((entry, payload) -> each.accept(entry));
+    }
+
+    @Override
+    public void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each) {
         locked(() -> DirectoryLock.takeToRead(directory), () -> {
             LogDevice device = untouched();
             try (LogStore brought = brought(device)) {
                 if (brought == null) {
-                    LogCheck.dump(device, record -> each.accept(shown(record)));
+                    LogCheck.dumpPayloads(device, (record, payload) -> each.accept(shown(record), payload));
                 } else {
-                    new CustomLogCheck(brought, storage).dump(each);
+                    new CustomLogCheck(brought, storage).dump(entry -> each.accept(entry, ByteBuffer.allocate(0)));
                 }
             } catch (LogFailedException | LogDamagedException | UncheckedIOException e) {
                 throw failed(StorageException.Reason.FAILED, String.valueOf(e.getMessage()), e);

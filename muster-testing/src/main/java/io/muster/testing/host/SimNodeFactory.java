@@ -1,5 +1,6 @@
 package io.muster.testing.host;
 
+import io.muster.Backup;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
@@ -8,6 +9,7 @@ import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -70,5 +72,10 @@ public final class SimNodeFactory implements NodeFactory {
     @Override
     public DataDirectory data(Path directory, Storage storage) {
         return production.data(directory, storage);
+    }
+
+    @Override
+    public Backup verify(InputStream in) {
+        return production.verify(in);
     }
 }

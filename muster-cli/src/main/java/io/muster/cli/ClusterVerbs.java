@@ -1,0 +1,191 @@
+package io.muster.cli;
+
+import io.muster.Backup;
+import io.muster.service.json.Json;
+import io.muster.service.lock.LockStatus;
+import io.muster.service.management.ManagementClient;
+import io.muster.service.management.ManagementEvent;
+import io.muster.service.management.NodeInfo;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs for a running cluster that have no verbs of their own. */
+@Command
+class ClusterVerbs extends OfflineVerbs {
+    ClusterVerbs(Map<String, String> environment, PrintWriter out, PrintWriter err) {
+        super(environment, out, err);
+    }
+
+    @Command(name = "status", description = "Shows a node and its groups; exits with 5 if it is not ready.")
+    int status() {
+        NodeInfo node = client().node();
+        output.either(node, () -> {
+            output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
+                    + node.reason().map(reason -> " is not ready: " + reason).orElse(" is ready"));
+            output.table(
+                    node.groups(),
+                    "group",
+                    "role",
+                    "leader=leaderId",
+                    "term",
+                    "commit=commitIndex",
+                    "applied=appliedIndex",
+                    "snapshot=snapshotIndex");
+            node.groups().stream()
+                    .flatMap(group -> Stream.ofNullable(group.warning()))
+                    .distinct()
+                    .forEach(output::note);
+        });
+        return node.reason().isEmpty() ? 0 : MusterCli.UNHEALTHY;
+    }
+
+    @Command(name = "transfer", description = "Moves the leadership of a group.")
+    void transfer(
+            @Parameters(arity = "0..1", paramLabel = "NODE", description = "The next leader; by default the best.")
+                    @Nullable
+                    String to,
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
+                    String group) {
+        output.change("the leadership has moved" + (to == null ? "" : " to " + to), () -> client().transfer(group, to));
+    }
+
+    @Command(name = "drain", description = "Moves all leaderships away from a node, and sets its shard weight to 0.")
+    void drain(@Parameters(paramLabel = "NODE") String node) {
+        output.change(node + " leads no group", () -> client().drain(node));
+    }
+
+    @Command(name = "shards", description = "Lists the shards.")
+    void shards() {
+        output.table(client().shards(), "name", "group=shardGroup", "leader", "bytes", "outbox");
+    }
+
+    @Command(name = "weight", description = "Sets the shard weight of a node until it restarts.")
+    void weight(@Parameters(paramLabel = "NODE") String node, @Parameters(paramLabel = "WEIGHT") int weight) {
+        output.change(node + " has the weight " + weight, () -> client().setWeight(node, weight));
+    }
+
+    @Command(name = "config", description = "Shows a node's configuration with sources.")
+    void config(@Option(names = "--all", description = "Also shows defaults.") boolean all) {
+        output.table(
+                client().config().stream()
+                        .filter(setting -> all || !setting.source().equals("default"))
+                        .toList(),
+                "key",
+                "source",
+                "value");
+    }
+
+    @Command(name = "snapshot", description = "Takes snapshots on a node.")
+    void snapshot(
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default all.") @Nullable String group) {
+        output.change("the snapshot is durable", () -> client().snapshot(group));
+    }
+
+    @Command(name = "events", description = "Shows a node's recent events.")
+    void events(
+            @Option(
+                            names = {"-f", "--follow"},
+                            description = "Keeps printing new events.")
+                    boolean follow,
+            @Option(names = "--after", paramLabel = "ID", defaultValue = "", description = "Starts after this event.")
+                    String after)
+            throws InterruptedException {
+        if (follow) {
+            client().follow(after, event -> {
+                print(event);
+                return true;
+            });
+        } else {
+            client().events(after).forEach(this::print);
+        }
+    }
+
+    private void print(ManagementEvent event) {
+        output.result(
+                event,
+                event.time().truncatedTo(ChronoUnit.MILLIS) + "  " + event.type() + "  "
+                        + event.fields().entrySet().stream()
+                                .map(Object::toString)
+                                .collect(Collectors.joining(" ")));
+    }
+
+    @Command(name = "locks", description = "Lists the held locks, semaphores and elections.")
+    void locks(@Option(names = "--singletons", description = "Lists the singletons instead.") boolean singletons) {
+        List<LockStatus> all = new ArrayList<>(singletons ? client().singletons() : client().locks(""));
+        for (int before = 0; !singletons && all.size() > before; ) {
+            before = all.size();
+            all.addAll(client().locks(all.getLast().name()));
+        }
+        output.table(
+                all, "name", "holder=holders.node", "token=holders.token", "since=holders.since", "permits", "waiters");
+    }
+
+    @Command(name = "backup", description = "Downloads a backup and checks it.")
+    void backup(
+            @Parameters(paramLabel = "FILE") Path file,
+            @Option(names = "--force", description = "Replaces an existing file.") boolean force)
+            throws IOException {
+        if (Files.isDirectory(file) || (Files.exists(file) && !force)) {
+            throw new IllegalArgumentException(file + " exists: name a new file, or pass --force to replace a file");
+        }
+        ManagementClient nodes = client();
+        output.note("taking snapshots");
+        Backup backup = nodes.backup(file, output.progress("downloading"));
+        output.result(backup, "wrote " + file + ": " + backup);
+    }
+
+    @Command(name = "rolling-restart", description = "Restarts all members, one at a time. Give the address of each.")
+    void rollingRestart(
+            @Option(
+                            names = {"--exec", "--command"},
+                            required = true,
+                            paramLabel = "COMMAND",
+                            description = "Shell command that restarts the node {node} and returns.")
+                    String command)
+            throws InterruptedException {
+        client().rollingRestart(node -> execute(command, node), output::note);
+        output.done("all members have restarted and are ready");
+    }
+
+    private void execute(String command, String node) {
+        // The id comes over the network and goes into a shell command.
+        if (!node.matches("[A-Za-z0-9_.][A-Za-z0-9_.-]*")) {
+            throw new IllegalStateException(Json.write(node) + " is not safe in a command: restart that node by hand");
+        }
+        String text = command.replace("{node}", node);
+        try {
+            Process process = new ProcessBuilder("sh", "-c", "exec >&2\n" + text)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            process.getOutputStream().close();
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                process.destroy();
+                throw new IllegalStateException("'" + text + "' did not return in " + timeout.toSeconds()
+                        + " s: start the node in the background, or raise --timeout");
+            } else if (process.exitValue() != 0) {
+                throw new IllegalStateException("'" + text + "' exited with " + process.exitValue()
+                        + ", so no further node was restarted; " + node + " is drained");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while restarting " + node, e);
+        }
+    }
+}

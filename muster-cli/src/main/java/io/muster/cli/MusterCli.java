@@ -1,0 +1,112 @@
+package io.muster.cli;
+
+import io.muster.BackupException;
+import io.muster.MusterConfig;
+import io.muster.Outcome;
+import io.muster.service.json.Json;
+import io.muster.service.management.ManagementException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/**
+ * The entry point of the command line, with its exit codes.
+ * It inherits verbs, because picocli calls a verb's method on the parent command.
+ */
+@Command(
+        name = "muster",
+        description = "Operates a running Muster cluster, or the data directory of a stopped node.",
+        synopsisSubcommandLabel = "COMMAND",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success",
+            "1:failed or refused",
+            "2:wrong usage",
+            "3:no node answered",
+            "4:access denied",
+            "5:not ready, or data is damaged",
+            "6:the outcome of a change is unknown"
+        })
+public final class MusterCli extends ClusterVerbs {
+    static final int FAILED = 1;
+    static final int USAGE = 2;
+    static final int UNREACHABLE = 3;
+    static final int DENIED = 4;
+    static final int UNHEALTHY = 5;
+    static final int UNKNOWN = 6;
+
+    @CommandLine.Spec
+    CommandLine.Model.@Nullable CommandSpec spec;
+
+    private MusterCli(Map<String, String> environment, PrintWriter out, PrintWriter err) {
+        super(environment, out, err);
+    }
+
+    /** Runs one command and exits with its code. */
+    public static void main(String[] args) {
+        // msgpack-core would otherwise use sun.misc.Unsafe, about which new JDKs print a warning.
+        System.setProperty("msgpack.universal-buffer", "true");
+        System.exit(run(
+                System.getenv(),
+                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                args));
+    }
+
+    static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+        MusterCli cli = new MusterCli(environment, out, err);
+        CommandLine line = new CommandLine(cli);
+        line.addSubcommand(new MemberVerbs(cli))
+                .addSubcommand(new ScheduleVerbs(cli))
+                .addSubcommand(new WorkflowVerbs(cli))
+                .addSubcommand(new DeadLetterVerbs(cli));
+        line.getCommandSpec()
+                .version("muster "
+                        + Objects.requireNonNullElse(
+                                MusterCli.class.getPackage().getImplementationVersion(), "(unpackaged)"));
+        try {
+            return line.setOut(out)
+                    .setErr(err)
+                    .setExpandAtFiles(false)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setOverwrittenOptionsAllowed(true)
+                    .registerConverter(Duration.class, MusterConfig::duration)
+                    .setExecutionExceptionHandler((failure, command, parsed) -> cli.fail(failure))
+                    .execute(args);
+        } finally {
+            cli.disconnect();
+            out.flush();
+            err.flush();
+        }
+    }
+
+    @Command(name = "completion", description = "Prints a completion script: source <(muster completion)")
+    void completion() {
+        output.out()
+                .println(
+                        AutoComplete.bash("muster", Objects.requireNonNull(spec).commandLine()));
+    }
+
+    private int fail(Exception failure) {
+        int code =
+                switch (failure) {
+                    case ManagementException e when e.outcome() == Outcome.UNKNOWN -> UNKNOWN;
+                    case ManagementException e when e.status() == 0 -> UNREACHABLE;
+                    case ManagementException e when e.status() == 401 || e.status() == 403 -> DENIED;
+                    case ManagementException e when e.status() == 400 -> USAGE;
+                    case BackupException e when e.reason() == BackupException.Reason.DAMAGED -> UNHEALTHY;
+                    case IllegalArgumentException e -> USAGE;
+                    default -> FAILED;
+                };
+        String message =
+                describe(failure) + (code == DENIED ? ". Pass the token in MUSTER_TOKEN or with --token-file" : "");
+        output.note(json ? Json.write(Map.of("error", message)) : "muster: " + message);
+        return code;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * The command line {@code muster}.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.cli;
+
+import org.jspecify.annotations.NullMarked;

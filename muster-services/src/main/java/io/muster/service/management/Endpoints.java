@@ -1,0 +1,163 @@
+package io.muster.service.management;
+
+import io.muster.Outcome;
+import io.muster.service.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a request to the first of several nodes that takes it. */
+record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout) {
+    /** Lets the node report its own timeout, which says more. */
+    private static final Duration MARGIN = Duration.ofSeconds(5);
+
+    private static final int BODY_MAX = 64 << 20;
+
+    static URI address(String text) {
+        String url = text.strip().replaceAll("(/muster)?/*$", "");
+        URI uri = URI.create((url.contains("://") ? url : "http://" + url) + "/muster/");
+        if (!uri.getScheme().matches("(?i)https?") || uri.getHost() == null || uri.getQuery() != null) {
+            throw new IllegalArgumentException("'" + text + "' is no address of a node: use http://host:port");
+        }
+        return uri;
+    }
+
+    Endpoints only(URI address) {
+        return new Endpoints(http, List.of(address), token, timeout);
+    }
+
+    Endpoints within(Duration limit) {
+        return new Endpoints(http, addresses, token, limit);
+    }
+
+    <T> T get(Class<T> type, String path, @Nullable Object... parameters) {
+        return read(open("GET", path, parameters), parsed -> Json.as(parsed, type));
+    }
+
+    <T> List<T> list(Class<T> type, String path, @Nullable Object... parameters) {
+        return read(open("GET", path, parameters), parsed -> {
+            List<?> list = Json.as(parsed, List.class);
+            return list.stream().map(each -> Json.as(each, type)).toList();
+        });
+    }
+
+    void post(String path, @Nullable Object... parameters) {
+        read(open("POST", path, parameters), parsed -> Json.as(parsed, Map.class));
+    }
+
+    private <T> T read(InputStream body, Function<@Nullable Object, T> convert) {
+        try {
+            return convert.apply(Json.parse(text(body)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ManagementException(
+                    0,
+                    Outcome.UNKNOWN,
+                    "MUSTER-0774 cannot read the response of " + addresses + ": " + e.getMessage()
+                            + "; check that these are the HTTP ports of nodes");
+        }
+    }
+
+    private static String text(InputStream body) throws IOException {
+        try (body) {
+            return new String(body.readNBytes(BODY_MAX), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Repeats a change on another node only if it has certainly had no effect. */
+    InputStream open(String method, String path, @Nullable Object... parameters) {
+        List<String> failures = new ArrayList<>();
+        ManagementException refused = null;
+        for (URI address : addresses) {
+            try {
+                HttpResponse<InputStream> response = http.send(
+                        request(address, method, path, parameters), HttpResponse.BodyHandlers.ofInputStream());
+                InputStream body = new TimedInput(response.body(), timeout.plus(MARGIN));
+                if (response.statusCode() == 200) {
+                    return body;
+                }
+                refused = refusal(address, response.statusCode(), text(body), method);
+                if (refused.status() != 503 || refused.outcome() != Outcome.DEFINITE) {
+                    throw refused;
+                }
+            } catch (IOException e) {
+                boolean unsent = e instanceof ConnectException
+                        || e instanceof HttpConnectTimeoutException
+                        || e instanceof SSLHandshakeException;
+                failures.add(address.getAuthority() + " ("
+                        + (e instanceof ConnectException ? "cannot connect" : e.toString()) + ")");
+                if (!unsent && method.equals("POST")) {
+                    throw new ManagementException(
+                            0,
+                            Outcome.UNKNOWN,
+                            "MUSTER-0774 no response from " + failures.getLast()
+                                    + ": the change may have taken effect; check before you repeat it");
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new ManagementException(
+                        0, Outcome.UNKNOWN, "MUSTER-0774 interrupted while waiting for " + address);
+            }
+        }
+        throw refused != null
+                ? refused
+                : new ManagementException(
+                        0,
+                        Outcome.DEFINITE,
+                        "MUSTER-0774 no node answered: " + String.join(", ", failures)
+                                + "; check the addresses and that the nodes run");
+    }
+
+    private HttpRequest request(URI address, String method, String path, @Nullable Object... parameters) {
+        StringBuilder target = new StringBuilder(path)
+                .append("?timeout=")
+                .append(timeout.toMillis())
+                .append("ms");
+        for (int i = 0; i < parameters.length; i += 2) {
+            Object value = parameters[i + 1];
+            if (value != null) {
+                target.append('&')
+                        .append(parameters[i])
+                        .append('=')
+                        .append(URLEncoder.encode(value.toString(), StandardCharsets.UTF_8)
+                                .replace("+", "%20"));
+            }
+        }
+        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target.toString()))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .header("Muster-Request", "client")
+                .timeout(timeout.plus(MARGIN));
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        return request.build();
+    }
+
+    private static ManagementException refusal(URI address, int status, String body, String method) {
+        String message =
+                "MUSTER-0774 " + address + " answered with HTTP " + status + ": check the address and the token";
+        boolean unknown = status >= 500 && method.equals("POST");
+        try {
+            if (Json.parse(body) instanceof Map<?, ?> error && error.get("outcome") instanceof String outcome) {
+                message = String.valueOf(error.get("message"));
+                unknown = outcome.equals("UNKNOWN");
+            }
+        } catch (IllegalArgumentException e) {
+            // A proxy or another service has answered.
+        }
+        return new ManagementException(status, unknown ? Outcome.UNKNOWN : Outcome.DEFINITE, message);
+    }
+}

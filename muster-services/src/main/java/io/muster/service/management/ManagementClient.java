@@ -1,0 +1,355 @@
+package io.muster.service.management;
+
+import io.muster.Backup;
+import io.muster.Member;
+import io.muster.MemberChange;
+import io.muster.Outcome;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.json.Json;
+import io.muster.service.lock.LockStatus;
+import io.muster.service.schedule.RunRecord;
+import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.sharding.ShardStatus;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of the management API. Each call goes to the first node that takes it, and throws {@link
+ * ManagementException} if it fails. This class is thread-safe.
+ *
+ * <pre>{@code
+ * try (ManagementClient client = new ManagementClient(List.of("http://host1:8080", "http://host2:8080"), token)) {
+ *     client.transfer(null, "n2");
+ * }
+ * }</pre>
+ */
+public final class ManagementClient implements AutoCloseable {
+    private final Endpoints endpoints;
+
+    /**
+     * Creates a client whose calls wait for at most 60 seconds.
+     *
+     * @param addresses the nodes' HTTP addresses, with the application's root path if it has one
+     * @param token a bearer token, or the empty string
+     */
+    public ManagementClient(List<String> addresses, String token) {
+        this(
+                addresses,
+                token,
+                Duration.ofSeconds(60),
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(Duration.ofSeconds(3))
+                        .build());
+    }
+
+    /**
+     * Creates a client with its own timeout and HTTP settings.
+     *
+     * @param addresses the nodes' HTTP addresses
+     * @param token a bearer token, or the empty string
+     * @param timeout the limit of each call, and of each wait in a rolling restart; at most an hour
+     * @param http the HTTP client, which {@link #close} shuts down
+     */
+    public ManagementClient(List<String> addresses, String token, Duration timeout, HttpClient http) {
+        if (addresses.isEmpty()) {
+            throw new IllegalArgumentException("no addresses: give the HTTP address of at least one node");
+        }
+        if (!token.strip().matches("[!-~]*")) {
+            throw new IllegalArgumentException("the token has spaces or characters outside ASCII: give one token");
+        }
+        endpoints =
+                new Endpoints(http, addresses.stream().map(Endpoints::address).toList(), token.strip(), timeout);
+    }
+
+    /** {@return the first node that answers, with its groups} */
+    public NodeInfo node() {
+        return endpoints.get(NodeInfo.class, "node");
+    }
+
+    /** Returns the members of a group, or of the main group for null, with their lag if the leader is reachable. */
+    public List<Member> members(@Nullable String group) {
+        return endpoints.list(Member.class, "members", "group", group);
+    }
+
+    /** {@return the counters of the members that answer} */
+    public List<NodeLoad> load() {
+        return endpoints.list(NodeLoad.class, "load");
+    }
+
+    /** Changes one member in all groups. */
+    public void change(MemberChange change) {
+        switch (change.kind()) {
+            case ADD, ADD_LEARNER ->
+                endpoints.post(
+                        "members/add",
+                        "id",
+                        change.id(),
+                        "address",
+                        change.address(),
+                        "learner",
+                        change.kind() == MemberChange.Kind.ADD_LEARNER);
+            case PROMOTE, DEMOTE, REMOVE ->
+                endpoints.post("members/" + change.kind().name().toLowerCase(Locale.ROOT), "id", change.id());
+        }
+    }
+
+    /** Moves the leadership of a group, or of the main group for null, to a voter, or to the best one for null. */
+    public void transfer(@Nullable String group, @Nullable String to) {
+        endpoints.post("leadership/transfer", "group", group, "to", to);
+    }
+
+    /** Moves all leaderships away from a node at one of the addresses, and sets its shard weight to 0. */
+    public void drain(String node) {
+        at(node).post("drain", "node", node);
+    }
+
+    /** Sets the shard weight of a node, which must be at one of the addresses, until it restarts. */
+    public void setWeight(String node, int weight) {
+        at(node).post("shards/weight", "node", node, "weight", weight);
+    }
+
+    private Endpoints at(String node) {
+        String last = "";
+        for (URI address : endpoints.addresses()) {
+            try {
+                if (endpoints.only(address).get(NodeInfo.class, "node").nodeId().equals(node)) {
+                    return endpoints.only(address);
+                }
+            } catch (ManagementException e) {
+                if (e.status() == 401 || e.status() == 403) {
+                    throw e;
+                }
+                last = ". The last failure was: " + e.getMessage();
+            }
+        }
+        throw new ManagementException(
+                0,
+                Outcome.DEFINITE,
+                "MUSTER-0774 node '" + node + "' answers at none of " + endpoints.addresses() + ": give its address"
+                        + last);
+    }
+
+    /** {@return the configuration of the first node that answers, with secrets masked} */
+    public List<Setting> config() {
+        return endpoints.list(Setting.class, "config");
+    }
+
+    /** Takes a snapshot of a group, or of all groups for null, on the first node that answers. */
+    public void snapshot(@Nullable String group) {
+        endpoints.post("snapshot", "group", group);
+    }
+
+    /**
+     * Downloads a backup and checks it. The file appears only when it is complete and durable.
+     *
+     * @param file the destination, which is replaced if it exists
+     * @param progress receives the number of bytes so far
+     * @return the description of the backup
+     * @throws IOException if the download breaks or the file cannot be written
+     * @throws io.muster.BackupException if the download is damaged or truncated
+     */
+    public Backup backup(Path file, LongConsumer progress) throws IOException {
+        Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
+        Path temp = Files.createTempFile(directory, "muster-", ".backup.tmp");
+        try {
+            try (InputStream in = endpoints.open("POST", "backup");
+                    FileChannel out = FileChannel.open(temp, StandardOpenOption.WRITE)) {
+                OutputStream stream = Channels.newOutputStream(out);
+                byte[] chunk = new byte[64 << 10];
+                for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
+                    stream.write(chunk, 0, count);
+                    progress.accept(out.position());
+                }
+                out.force(true);
+            }
+            Backup backup;
+            try (InputStream in = Files.newInputStream(temp)) {
+                backup = Backup.verify(in);
+            }
+            Files.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                try (FileChannel names = FileChannel.open(directory)) {
+                    names.force(true);
+                }
+            }
+            return backup;
+        } finally {
+            Files.deleteIfExists(temp);
+        }
+    }
+
+    /** Returns the events that a node has kept after an event id, or all of them for the empty string. */
+    public List<ManagementEvent> events(String after) {
+        return endpoints.list(ManagementEvent.class, "events/recent", "after", after);
+    }
+
+    /**
+     * Passes the events after an id to a listener as they happen, until it returns false. A broken stream is opened
+     * again, if necessary on another node; the listener then receives a {@linkplain ManagementEvent#GAP gap}.
+     */
+    public void follow(String after, Predicate<ManagementEvent> listener) throws InterruptedException {
+        String last = after;
+        while (true) {
+            try (BufferedReader in = new BufferedReader(
+                    new InputStreamReader(endpoints.open("GET", "events", "after", last), StandardCharsets.UTF_8))) {
+                for (String line = in.readLine(); line != null; line = in.readLine()) {
+                    if (line.startsWith("data: ")) {
+                        ManagementEvent event = Json.as(Json.parse(line.substring(6)), ManagementEvent.class);
+                        last = event.id();
+                        if (!listener.test(event)) {
+                            return;
+                        }
+                    }
+                }
+            } catch (IOException broken) {
+                Thread.sleep(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    /** Returns up to 1,000 held locks whose names follow a name, or the empty string. */
+    public List<LockStatus> locks(String after) {
+        return endpoints.list(LockStatus.class, "locks", "after", after, "limit", 1000);
+    }
+
+    /** {@return the singletons that a node holds} */
+    public List<LockStatus> singletons() {
+        return endpoints.list(LockStatus.class, "singletons");
+    }
+
+    /** {@return all schedules} */
+    public List<ScheduleStatus> schedules() {
+        return endpoints.list(ScheduleStatus.class, "schedules");
+    }
+
+    /** Returns the last records of a schedule, oldest first. */
+    public List<RunRecord> records(String schedule) {
+        return endpoints.list(RunRecord.class, "schedules/records", "name", schedule);
+    }
+
+    /** Pauses a schedule. */
+    public void pauseSchedule(String name) {
+        endpoints.post("schedules/pause", "name", name);
+    }
+
+    /** Ends the pause of a schedule. */
+    public void resumeSchedule(String name) {
+        endpoints.post("schedules/resume", "name", name);
+    }
+
+    /** Requests one run of a schedule. */
+    public void triggerSchedule(String name) {
+        endpoints.post("schedules/trigger", "name", name);
+    }
+
+    /** {@return all shards} */
+    public List<ShardStatus> shards() {
+        return endpoints.list(ShardStatus.class, "shards");
+    }
+
+    /** Returns a page of workflow executions. */
+    public WorkflowPage workflows(WorkflowQuery query) {
+        return endpoints.get(
+                WorkflowPage.class,
+                "workflows",
+                "type",
+                query.type(),
+                "state",
+                query.state(),
+                "prefix",
+                query.keyPrefix(),
+                "after",
+                query.cursor(),
+                "limit",
+                query.limit());
+    }
+
+    /** Returns the description of an execution. */
+    public WorkflowInfo workflow(String type, String key) {
+        return endpoints.get(WorkflowInfo.class, "workflows/execution", "type", type, "key", key);
+    }
+
+    /** Returns the recorded steps of an execution. */
+    public List<HistoryEntry> history(String type, String key) {
+        return endpoints.list(HistoryEntry.class, "workflows/history", "type", type, "key", key);
+    }
+
+    /** Asks an execution to cancel and to run its compensations. */
+    public void cancelWorkflow(String type, String key) {
+        endpoints.post("workflows/cancel", "type", type, "key", key);
+    }
+
+    /** Ends an execution without running its compensations. */
+    public void terminateWorkflow(String type, String key, String reason) {
+        endpoints.post("workflows/terminate", "type", type, "key", key, "reason", reason);
+    }
+
+    /** Replays a parked execution. */
+    public void resumeWorkflow(String type, String key) {
+        endpoints.post("workflows/resume", "type", type, "key", key);
+    }
+
+    /** Returns up to 1,000 dead letters that follow a message id, or the empty string. */
+    public List<StoredMessage> deadLetters(String after) {
+        return endpoints.list(StoredMessage.class, "dead-letters", "after", after, "limit", 1000);
+    }
+
+    /** Delivers a dead letter again. */
+    public void requeue(String messageId) {
+        endpoints.post("dead-letters/requeue", "id", messageId);
+    }
+
+    /** Deletes a dead letter, or any other stored message. */
+    public void drop(String messageId) {
+        endpoints.post("dead-letters/drop", "id", messageId);
+    }
+
+    /** Runs {@link #rollingRestart(Consumer, Consumer)} without reports of progress. */
+    public void rollingRestart(Consumer<String> restart) throws InterruptedException {
+        rollingRestart(restart, step -> {});
+    }
+
+    /**
+     * Restarts all members, one at a time and the main group's leader last. For each, it checks that every group can
+     * spare the node, drains it, calls the action, and waits until a new process is ready. It stops at the first
+     * failure. The client needs the address of every member.
+     *
+     * @param restart restarts the node with the given id, or throws
+     * @param progress receives a line for each step
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void rollingRestart(Consumer<String> restart, Consumer<String> progress) throws InterruptedException {
+        new RollingRestart(endpoints, progress).run(restart);
+    }
+
+    /** Closes the connections; calls in progress fail. */
+    @Override
+    public void close() {
+        endpoints.http().shutdownNow();
+    }
+}

@@ -1,0 +1,369 @@
+// The dashboard. Values reach the page only as text nodes; the Content-Security-Policy forbids parsing markup.
+const SAMPLES = 60;
+const PAGE = 100;
+const TONES = {
+  accent: ['leader', 'running', 'change'],
+  good: ['ready', 'in sync', 'ok', 'completed', 'active'],
+  warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap'],
+  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader'],
+};
+const state = { node: null, samples: [], events: [], after: {}, execution: null, schedule: null };
+const byId = id => document.getElementById(id);
+
+function element(tag, className, ...children) {
+  const made = document.createElement(tag);
+  made.className = className;
+  made.append(...children.map(child => child ?? '–'));
+  return made;
+}
+
+function badge(value) {
+  const word = value.toLowerCase().replace('_', ' ');
+  return element('span', 'badge ' + (Object.keys(TONES).find(tone => TONES[tone].includes(word)) ?? ''), word);
+}
+
+function time(text) {
+  if (!text) return null;
+  const date = new Date(text);
+  const today = date.toDateString() === new Date().toDateString();
+  return element('time', '', today ? date.toLocaleTimeString([], { hour12: false }) : date.toLocaleString());
+}
+
+function button(label, className, onclick) {
+  return Object.assign(element('button', className, label), { type: 'button', onclick });
+}
+
+function link(label, select) {
+  return button(label, 'link', () => { select(); refresh(); });
+}
+
+/** Keeps unchanged content, so that a refresh takes neither the focus nor a selection. */
+function show(id, ...children) {
+  const old = [...byId(id).childNodes];
+  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
+    byId(id).replaceChildren(...children);
+  }
+}
+
+function table(rows, empty, columns) {
+  if (!rows.length) return element('p', 'muted', empty);
+  const head = element('tr', '', ...Object.keys(columns).map(name => element('th', '', name)));
+  const body = rows.map(row => element('tr', '', ...Object.values(columns).map(cell => element('td', '', cell(row)))));
+  return element('table', '', element('thead', '', head), element('tbody', '', ...body));
+}
+
+function pager(view, next) {
+  return element('p', 'actions',
+    state.after[view] ? button('First page', '', () => { state.after[view] = ''; refresh(); }) : '',
+    next ? Object.assign(button('Next page', '', () => { state.after[view] = next; refresh(); }), { value: next }) : '');
+}
+
+const fact = (name, value) => element('div', '', element('small', '', name), value);
+
+async function call(path, parameters = {}, method = 'GET') {
+  const token = sessionStorage.getItem('muster-token');
+  const response = await fetch(path + '?' + new URLSearchParams(parameters), {
+    method,
+    headers: { 'Muster-Request': 'dashboard', ...(token && { Authorization: 'Bearer ' + token }) },
+    signal: AbortSignal.timeout(method === 'GET' ? 10_000 : 40_000),
+  });
+  // A fencing token may be too large for a JavaScript number.
+  const exact = (key, value, context) => key === 'token' && context?.source ? context.source : value;
+  const body = await response.text().then(text => JSON.parse(text, exact)).catch(() => null);
+  if (!response.ok || !body) {
+    throw Object.assign(new Error(body?.message ?? 'HTTP ' + response.status), { status: response.status });
+  }
+  return body;
+}
+
+/** Buttons for an administrator. Each is [label, route, parameters, question]; falsy ones are left out. */
+function actions(...list) {
+  return element('span', 'actions', ...list.filter(each => each && state.node.admin).map(([label, path, parameters, question]) =>
+    Object.assign(button(label, '', async () => {
+      if (question && !confirm(question)) return;
+      const outcome = await call(path, parameters, 'POST').then(() => 'done', error => error.message);
+      banner('notice', `${label}: ${outcome}`);
+      refresh();
+    }), { value: JSON.stringify(parameters) })));
+}
+
+function banner(id, text) {
+  byId(id).textContent = text;
+  byId(id).hidden = !text;
+}
+
+function shape(tag, attributes, ...children) {
+  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  Object.entries(attributes).forEach(([name, value]) => made.setAttribute(name, value));
+  made.append(...children);
+  return made;
+}
+
+function chart(id, points, unit) {
+  const format = value => value.toLocaleString([], { maximumSignificantDigits: 3 }) + unit;
+  const most = Math.max(1, ...points.map(point => point.value));
+  const step = 10 ** Math.floor(Math.log10(most));
+  const top = Math.ceil(most / step) * step;
+  const now = performance.now();
+  const x = at => Math.max(52, 590 - (now - at) / 1000 / SAMPLES * 538).toFixed(1);
+  const y = value => (118 - value / top * 110).toFixed(1);
+  const line = points.map(point => x(point.at) + ',' + y(point.value)).join(' ');
+  show(id, shape('svg', { viewBox: '0 0 592 138', role: 'img', 'aria-label': id + ' in the last minute' },
+    ...[0, top / 2, top].flatMap(value => [
+      shape('line', { x1: 52, x2: 590, y1: y(value), y2: y(value) }),
+      shape('text', { x: 44, y: +y(value) + 4, 'text-anchor': 'end' }, format(value))]),
+    shape('text', { x: 52, y: 135 }, '1 min ago'),
+    shape('text', { x: 590, y: 135, 'text-anchor': 'end' }, 'now'),
+    shape('polygon', { points: points.length ? `${x(points[0].at)},118 ${line} ${x(points.at(-1).at)},118` : '' }),
+    shape('polyline', { points: line })));
+  const last = points.at(-1);
+  byId(id + '-now').textContent = last && now - last.at < 3000 ? format(last.value) : '–';
+}
+
+/** Adds up the growth of each node's counters. A node that is new or has restarted counts from its next sample. */
+function growth(before, after, field) {
+  return after.loads.reduce((sum, load) => {
+    const old = before.loads.find(each => each.nodeId === load.nodeId);
+    return sum + (old ? Math.max(0, load[field] - old[field]) : 0);
+  }, 0);
+}
+
+async function sample() {
+  const loads = await call('load');
+  const at = performance.now();
+  state.samples = [...state.samples.filter(each => at - each.at < (SAMPLES + 1) * 1000), { at, loads }];
+}
+
+function charts() {
+  const steps = state.samples.slice(1).map((after, i) => ({ before: state.samples[i], after, at: after.at }));
+  chart('writes', steps.map(({ before, after, at }) => ({ at, value: growth(before, after, 'writes') * 1000 / (at - before.at) })), '');
+  chart('latency', steps
+    .map(({ before, after, at }) => ({ at, value: growth(before, after, 'commitMicros') / growth(before, after, 'commits') / 1000 }))
+    .filter(point => Number.isFinite(point.value)), ' ms');
+}
+
+function memberTile(member, main) {
+  const leads = member.id === main.leaderId;
+  const led = state.node.groups.filter(group => group.leaderId === member.id).length;
+  const tile = element('section', leads ? 'card leader' : 'card',
+    element('h2', '', member.id, badge(leads ? 'leader' : member.role === 'VOTER' ? 'follower' : member.role)),
+    element('div', 'muted', [member.address, ...member.labels].join(' · ')),
+    element('div', 'facts',
+      fact('Replication', badge(['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state)),
+      fact('Lag', member.lag < 0 ? null : member.lag.toLocaleString()),
+      fact('Leads', `${led} of ${state.node.groups.length}`),
+      actions(!leads && member.role === 'VOTER' && member.state !== 'UNREACHABLE'
+        && ['Make leader', 'leadership/transfer', { to: member.id }, `Move the leadership of ${main.group} to ${member.id}?`])));
+  tile.dataset.member = member.id;
+  return tile;
+}
+
+function describe({ type, fields: { group, node, term, ...rest } }) {
+  if (type === 'Gap') return rest.missed < 0 ? 'the node has restarted' : `${rest.missed} events were lost`;
+  if (type === 'Change') {
+    const { timeout, ...given } = rest.arguments;
+    return [rest.route, ...Object.values(given), 'by', rest.caller + ':', rest.result].join(' ');
+  }
+  return [node, group, 'term ' + term, ...Object.values(rest).map(String).filter(Boolean)].join(' · ');
+}
+
+async function overview() {
+  const [members, shards, events] = await Promise.all([
+    call('members'), call('shards'), call('events/recent', { after: state.events[0]?.id ?? '' })]);
+  state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
+  show('members', ...members.map(member => memberTile(member, state.node.groups[0])));
+  charts();
+  const shard = group => shards.find(each => each.name === group.group);
+  show('groups', table(state.node.groups, '', {
+    Group: group => group.group,
+    Leader: group => group.leaderId ?? badge('no leader'),
+    Term: group => group.term,
+    Commit: group => group.commitIndex.toLocaleString(),
+    ...(shards.length && {
+      Size: group => shard(group) && Math.ceil(shard(group).bytes / 1024).toLocaleString() + ' KiB',
+      Outbox: group => shard(group)?.outbox,
+    }),
+    'This node': group => badge(group.reason ? 'not ready' : 'ready'),
+  }));
+  show('events', table(state.events, 'No events yet.', {
+    Time: event => time(event.time),
+    Event: event => event.type.replace(/\B[A-Z]/g, letter => ' ' + letter.toLowerCase()),
+    Details: event => element('span', 'muted', describe(event)),
+  }));
+}
+
+function workflowActions({ type, key, state: phase }) {
+  const open = ['RUNNING', 'WAITING', 'PARKED'].includes(phase);
+  return actions(
+    phase === 'PARKED' && ['Resume', 'workflows/resume', { type, key }],
+    open && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key} and run its compensations?`],
+    open && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`]);
+}
+
+async function workflows() {
+  const page = await call('workflows', {
+    type: byId('workflow-type').value, prefix: byId('workflow-prefix').value, state: byId('workflow-state').value,
+    after: state.after.workflows ?? '', limit: PAGE,
+  });
+  show('executions', table(page.executions, 'No execution matches.', {
+    Type: run => run.type,
+    Key: run => link(run.key, () => { state.execution = { type: run.type, key: run.key }; scrollTo(0, 0); }),
+    State: run => badge(run.state),
+    Steps: run => run.steps,
+    Updated: run => time(run.updated),
+    Detail: run => run.failure || run.waitingFor || run.status,
+    '': workflowActions,
+  }), pager('workflows', page.cursor));
+  byId('execution').hidden = !state.execution;
+  if (!state.execution) return;
+  const [run, history] = await Promise.all([call('workflows/execution', state.execution), call('workflows/history', state.execution)])
+    .catch(error => { if (error.status === 404) state.execution = null; throw error; });
+  show('execution-title', element('span', '', `${run.type} · ${run.key}`), workflowActions(run));
+  show('execution-info', element('div', 'facts',
+    fact('State', badge(run.state)), fact('Version', run.version), fact('Started', time(run.started)),
+    fact('Status', run.status || null), fact('Waiting for', run.waitingFor || null), fact('Failure', run.failure || null)));
+  show('history', table(history, 'No steps are recorded.', {
+    Step: step => step.slot,
+    Kind: step => step.kind.toLowerCase(),
+    Name: step => step.name,
+    Outcome: step => badge(step.outcome),
+    Attempts: step => step.attempts || null,
+    Time: step => time(step.time),
+    Failure: step => step.failure,
+  }));
+}
+
+async function schedules() {
+  show('schedule-list', table(await call('schedules'), 'There are no schedules.', {
+    Name: ({ name }) => link(name, () => { state.schedule = name; }),
+    Times: schedule => schedule.times,
+    State: schedule => badge(schedule.paused ? 'paused' : schedule.running ? 'running' : 'active'),
+    Node: schedule => schedule.holder?.node,
+    Next: schedule => time(schedule.next),
+    Last: schedule => schedule.last && badge(schedule.last.outcome),
+    '': ({ name, paused }) => actions(
+      paused ? ['Resume', 'schedules/resume', { name }] : ['Pause', 'schedules/pause', { name }],
+      ['Run now', 'schedules/trigger', { name }]),
+  }));
+  byId('runs').hidden = !state.schedule;
+  if (!state.schedule) return;
+  byId('runs-title').textContent = 'Runs of ' + state.schedule;
+  show('run-list', table((await call('schedules/records', { name: state.schedule })).reverse(), 'It has not run yet.', {
+    Due: run => time(run.from),
+    Outcome: run => badge(run.outcome),
+    Occurrences: run => run.count,
+    Attempt: run => run.attempt || null,
+    Node: run => run.node,
+    Detail: run => run.detail,
+  }));
+}
+
+async function locks() {
+  const columns = {
+    Name: lock => lock.name,
+    Holder: lock => lock.holders.slice(0, 5).map(holder => holder.node).join(', '),
+    'Fencing token': lock => lock.holders[0].token,
+    Since: lock => time(lock.holders[0].since),
+    Held: lock => `${lock.holders.length} of ${lock.permits}`,
+    Waiting: lock => lock.waiters,
+  };
+  const [held, singletons] = await Promise.all([call('locks', { after: state.after.locks ?? '', limit: PAGE }), call('singletons')]);
+  show('lock-list', table(held, 'No lock is held.', columns), pager('locks', held[PAGE - 1]?.name));
+  show('singleton-list', table(singletons, 'No singleton runs.', columns));
+}
+
+async function deadLetters() {
+  const letters = await call('dead-letters', { after: state.after.letters ?? '', limit: PAGE });
+  show('letter-list', table(letters, 'There are no dead letters.', {
+    Type: letter => letter.type,
+    Entity: letter => letter.entityId,
+    Method: letter => letter.method,
+    Since: letter => time(letter.since),
+    Deliveries: letter => letter.deliveries,
+    Failure: letter => letter.failure,
+    '': ({ messageId: id }) => actions(
+      ['Requeue', 'dead-letters/requeue', { id }], ['Drop', 'dead-letters/drop', { id }, 'Delete this message permanently?']),
+  }), pager('letters', letters[PAGE - 1]?.messageId));
+}
+
+async function config() {
+  const settings = (await call('config')).sort((a, b) => (a.source === 'default') - (b.source === 'default'));
+  show('setting-list', table(settings, '', {
+    Key: setting => setting.key,
+    Value: setting => setting.value,
+    Source: setting => element('span', setting.source === 'default' ? 'muted' : 'accent', setting.source),
+  }));
+}
+
+const VIEWS = [
+  { id: 'overview', title: 'Overview', draw: overview },
+  { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
+  { id: 'schedules', title: 'Schedules', draw: schedules, service: 'locks' },
+  { id: 'locks', title: 'Locks', draw: locks, service: 'locks' },
+  { id: 'dead-letters', title: 'Dead letters', draw: deadLetters, service: 'entities' },
+  { id: 'config', title: 'Configuration', draw: config },
+];
+
+function frame(node) {
+  const offered = node ? VIEWS.filter(view => !view.service || node.services.includes(view.service)) : [];
+  const current = offered.find(view => '#/' + view.id === location.hash) ?? offered[0];
+  show('tabs', ...offered.map(view =>
+    Object.assign(element('a', '', view.title), { href: '#/' + view.id, ariaCurrent: view === current ? 'page' : null })));
+  VIEWS.forEach(view => { byId(view.id).hidden = view !== current; });
+  byId('identity').textContent = node ? `${node.clusterName} · ${node.nodeId}` : '';
+  byId('sign-in').hidden = !!node;
+  byId('sign-out').hidden = !node || !sessionStorage.getItem('muster-token');
+  show('health', ...(node ? [badge(node.reason ? 'not ready' : 'ready')] : []));
+  return current;
+}
+
+async function draw() {
+  let problem;
+  try {
+    state.node = await call('node');
+    document.body.classList.remove('stale');
+    await frame(state.node).draw();
+    problem = state.node.reason ?? state.node.groups[0].warning ?? '';
+  } catch (error) {
+    problem = error.message;
+    if (error.status === 401 || error.status === 403) {
+      problem = sessionStorage.getItem('muster-token') ? 'The node does not accept this token.' : error.status === 403 ? problem : '';
+      frame(state.node = null);
+    } else if (!error.status) {
+      problem = `This node does not answer, so the page is out of date (${error.message}). Try another node.`;
+      document.body.classList.add('stale');
+      show('health', badge('unreachable'));
+    }
+  }
+  banner('problem', problem);
+}
+
+// One refresh runs at a time, so that an old response cannot replace a newer one.
+let drawing = Promise.resolve();
+const refresh = () => drawing = drawing.then(draw);
+
+async function poll() {
+  if (!document.hidden && byId('sign-in').hidden) {
+    if (state.node) await sample().catch(() => {});
+    await refresh();
+  }
+  setTimeout(poll, 1000);
+}
+
+byId('sign-in').onsubmit = event => {
+  event.preventDefault();
+  // A header cannot carry other characters.
+  sessionStorage.setItem('muster-token', byId('token').value.trim().replace(/[^!-~]/g, '?'));
+  byId('token').value = '';
+  refresh();
+};
+byId('sign-out').onclick = () => { sessionStorage.removeItem('muster-token'); location.reload(); };
+byId('theme').onclick = () => {
+  const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+  const theme = (document.documentElement.dataset.theme || system) === 'dark' ? 'light' : 'dark';
+  localStorage.setItem('muster-theme', document.documentElement.dataset.theme = theme);
+};
+document.querySelector('.filters').onchange = () => { state.after.workflows = ''; refresh(); };
+window.onhashchange = () => { banner('notice', ''); refresh(); };
+document.documentElement.dataset.theme = localStorage.getItem('muster-theme') ?? '';
+poll();
