@@ -93,6 +93,12 @@ spec:
               value: /data/muster
             - name: MUSTER_AUTH_SECRET_FILE
               value: /etc/muster/secret
+            - name: MUSTER_MANAGEMENT_ADMIN_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: stock-cluster
+                  key: admin-token
+                  optional: true # without it the management API stays closed
           resources:
             requests:
               cpu: 500m
