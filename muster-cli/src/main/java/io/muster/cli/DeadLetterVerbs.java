@@ -30,7 +30,7 @@ final class DeadLetterVerbs implements Runnable {
         cli.output.change(id + " is queued", () -> cli.client().requeue(id));
     }
 
-    @Command(name = "drop", description = "Deletes a dead letter.")
+    @Command(name = "drop", description = "Deletes a stored message permanently, even if it is pending or running.")
     void drop(@Parameters(paramLabel = "ID") String id) {
         cli.output.change(id + " is deleted", () -> cli.client().drop(id));
     }
