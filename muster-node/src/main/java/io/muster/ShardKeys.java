@@ -53,7 +53,15 @@ final class ShardKeys {
             return null;
         }
         return name.endsWith(".shards")
-                ? new ConfigKeys.Key(name, ConfigKeys.Type.INTEGER, 1, SHARDS_MAX, List.of(), ConfigKeys.Default.computed("`muster.shards`"), "")
-                : new ConfigKeys.Key(name, ConfigKeys.Type.TEXT, 0, 0, List.of(), ConfigKeys.Default.computed("none"), "");
+                ? new ConfigKeys.Key(
+                        name,
+                        ConfigKeys.Type.INTEGER,
+                        1,
+                        SHARDS_MAX,
+                        List.of(),
+                        ConfigKeys.Default.computed("`muster.shards`"),
+                        "")
+                : new ConfigKeys.Key(
+                        name, ConfigKeys.Type.TEXT, 0, 0, List.of(), ConfigKeys.Default.computed("none"), "");
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.service.shard;
 
 import io.muster.service.base.Timers;
+
 /**
  * The deterministic half of a part in one shard.
  *

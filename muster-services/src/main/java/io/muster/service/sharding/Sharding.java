@@ -1,9 +1,9 @@
 package io.muster.service.sharding;
 
 import io.muster.Administration;
+import io.muster.Backup;
 import io.muster.MusterException;
 import io.muster.ServiceException;
-import io.muster.Backup;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.service.sql;
 
-import java.util.concurrent.TimeoutException;
 import io.muster.service.base.Bytes;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** Runs steps whose SQL commits together with their result. Implementations are thread-safe. */

@@ -1,32 +1,33 @@
 package io.muster.service.sql;
 
-import io.muster.service.base.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import io.muster.Host;
-import java.time.InstantSource;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.UUID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.ResultSet;
-import java.sql.Statement;
-import javax.sql.DataSource;
+
+import io.muster.Host;
+import io.muster.service.base.Bytes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
 
 /** The behaviour of SQL steps that H2 can show. {@link PostgresStepsTest} repeats it, and adds the locks. */
 class JdbcStepsTest {
@@ -52,7 +53,8 @@ class JdbcStepsTest {
     }
 
     void execute(String sql) throws SQLException {
-        try (Connection connection = database.getConnection(); Statement statement = connection.createStatement()) {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
@@ -93,7 +95,8 @@ class JdbcStepsTest {
             }
 
             @Override
-            public <T> T await(CompletableFuture<T> future, Duration limit) throws InterruptedException, ExecutionException, TimeoutException {
+            public <T> T await(CompletableFuture<T> future, Duration limit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
                 return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             }
         });
@@ -129,7 +132,10 @@ class JdbcStepsTest {
             connection.commit();
             return ONE;
         });
-        assertTrue(assertInstanceOf(SqlSteps.Failed.class, result).cause().getMessage().contains("commit is not allowed"));
+        assertTrue(assertInstanceOf(SqlSteps.Failed.class, result)
+                .cause()
+                .getMessage()
+                .contains("commit is not allowed"));
         assertThrows(SQLException.class, () -> book(kept.get()));
         assertEquals(List.of(0, 0), List.of(rows("ledger"), rows("muster_effect")));
     }
@@ -143,7 +149,9 @@ class JdbcStepsTest {
             book(connection);
             return new CompletableFuture<Bytes>().get();
         });
-        assertInstanceOf(TimeoutException.class, assertInstanceOf(SqlSteps.Failed.class, late).cause());
+        assertInstanceOf(
+                TimeoutException.class,
+                assertInstanceOf(SqlSteps.Failed.class, late).cause());
         assertFalse(Thread.interrupted());
         assertEquals(0, rows("ledger"));
     }

@@ -1,21 +1,22 @@
 package io.muster.service.sql;
 
-import io.muster.testing.process.Await;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.FutureTask;
-import io.muster.testing.process.PostgresServer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.muster.testing.process.Await;
+import io.muster.testing.process.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
-import org.postgresql.ds.PGSimpleDataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("deep")
 class PostgresStepsTest extends JdbcStepsTest {

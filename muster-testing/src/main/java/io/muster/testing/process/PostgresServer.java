@@ -1,19 +1,19 @@
 package io.muster.testing.process;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.io.File;
-import java.nio.file.Files;
 import io.muster.testing.proxy.FreePort;
+import java.io.File;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
-import java.util.concurrent.TimeUnit;
-import java.io.UncheckedIOException;
 
 /**
  * A PostgreSQL server of one test, in a temporary directory and on a loopback port. It uses the {@code initdb} and
@@ -35,7 +35,8 @@ public final class PostgresServer implements AutoCloseable {
 
     /** {@return whether PostgreSQL's programs are on the {@code PATH}} */
     public static boolean installed() {
-        return Stream.of("initdb", "postgres", "pg_ctl").allMatch(program -> find(program).isPresent());
+        return Stream.of("initdb", "postgres", "pg_ctl")
+                .allMatch(program -> find(program).isPresent());
     }
 
     private static Optional<Path> find(String program) {
@@ -67,12 +68,18 @@ public final class PostgresServer implements AutoCloseable {
     private void create() throws IOException {
         try {
             if (root) {
-                Files.setOwner(directory, directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(UNPRIVILEGED));
+                Files.setOwner(
+                        directory,
+                        directory
+                                .getFileSystem()
+                                .getUserPrincipalLookupService()
+                                .lookupPrincipalByName(UNPRIVILEGED));
             }
             run("initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync");
             Files.writeString(
                     directory.resolve("data/postgresql.conf"),
-                    "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nmax_connections = 200\nport = " + port.number() + "\n",
+                    "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nmax_connections = 200\nport = "
+                            + port.number() + "\n",
                     StandardOpenOption.APPEND);
             restart();
         } finally {
