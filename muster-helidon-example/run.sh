@@ -39,8 +39,14 @@ build() {
 
 # Prints the response of http://127.0.0.1:$1$2, or nothing if there is none within two seconds.
 http() {
-    timeout 2 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$1" && printf "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n" "$2" >&3 && cat <&3' \
-        _ "$1" "$2" 2>/dev/null || true
+    (
+        exec 3<>"/dev/tcp/127.0.0.1/$1"
+        printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$2" >&3
+        response=
+        # Reads until the end or the timeout; either makes read fail.
+        IFS= read -r -d '' -t 2 response <&3 || true
+        printf '%s\n' "$response"
+    ) 2>/dev/null || true
 }
 
 port_taken() {
@@ -64,17 +70,20 @@ stop() {
 
 start_node() {
     local id=n$1
-    MUSTER_MANAGEMENT_ADMIN_TOKEN=$(cat "$data/token") setsid "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
+    # Job control gives the node a process group of its own, so that Ctrl-C reaches only this script.
+    set -m
+    MUSTER_MANAGEMENT_ADMIN_TOKEN=$(cat "$data/token") "$java" -Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
         -Dserver.port=$((http_base + $1)) -Dmuster.node.id="$id" -Dmuster.node.port=$((cluster_base + $1)) \
         ${peers:+"-Dmuster.peers=$peers"} -Dmuster.data.dir="$data/$id" -Dmuster.auth.secret-file="$data/secret" \
-        -jar "$jar" >"$data/$id.log" 2>&1 &
+        -jar "$jar" </dev/null >"$data/$id.log" 2>&1 &
     pids+=($!)
+    set +m
 }
 
 await_ready() {
     local i deadline=$((SECONDS + 60))
     for i in $(seq 1 "$nodes"); do
-        until http $((http_base + i)) /health/ready | head -n 1 | grep -q ' 200'; do
+        until http $((http_base + i)) /health/ready | grep '^HTTP/1.1 200' >/dev/null; do
             kill -0 "${pids[$((i - 1))]}" 2>/dev/null \
                 || fail "node n$i exited; last lines of $data/n$i.log: $(echo; tail -n 15 "$data/n$i.log")"
             [ $SECONDS -lt $deadline ] \

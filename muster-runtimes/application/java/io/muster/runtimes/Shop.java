@@ -4,10 +4,12 @@ import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
+import io.muster.service.workflow.Workflows;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -29,6 +31,9 @@ public class Shop {
 
     @Inject
     Locks locks;
+
+    @Inject
+    Workflows workflows;
 
     @Inject
     @Named("ticks")
@@ -68,6 +73,7 @@ public class Shop {
                 holds.remove(argument).close();
                 yield true;
             }
+            case "restock" -> workflows.start(Restock.class, argument, argument).join(Duration.ofSeconds(50));
             case "ticks" -> ticks.get();
             case "tag" -> tags.merge("all", List.of(argument), (old, added) -> List.of(old.getLast(), argument));
             case "deployment" -> deployment;

@@ -118,6 +118,8 @@ class RuntimesIT {
         assertEquals("3", server.call("insist", "-"));
         assertTrue(server.get("/health/ready").body().contains("muster-audit"));
         assertEquals("RUNNING", server.get("/muster/status").field("phase"));
+        assertTrue(server.get("/muster/ui").body().contains("<html"));
+        assertTrue(List.of(401, 403).contains(server.get("/muster/members").code()));
         AtomicReference<String> session = new AtomicReference<>("");
         assertTrue(new NodeClient(server.httpPort(), PATIENCE)
                 .in(session)
@@ -132,6 +134,7 @@ class RuntimesIT {
         one.call("unlock", "export");
         assertEquals("true", two.call("lock", "export"));
         two.call("unlock", "export");
+        assertEquals("24", one.call("restock", "pad"));
         one.call("tag", "a");
         assertEquals("[a, b]", two.call("tag", "b"));
         Await.until("the schedule", PATIENCE, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);

@@ -79,6 +79,7 @@ public class LiteLifecycle {
                         container,
                         new ReflectedTargets(container),
                         (Bean<RequestState>) container.resolve(container.getBeans(RequestState.class))));
+        WorkflowCodeCheck.check(application.classes(), problems);
         made.ifPresent(checked -> checked.validate(container, List.of(), problems, failure -> {
             throw failure;
         }));
