@@ -32,6 +32,8 @@ final class LiveSteps extends ReplaySteps {
     /** How long a new status waits for an entry to carry it. */
     private static final Duration STATUS_DELAY = Duration.ofMillis(100);
 
+    private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
+
     private final JournalWorker worker;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final Host host;
@@ -63,18 +65,29 @@ final class LiveSteps extends ReplaySteps {
         this.ahead = origin.token() == leader.token();
     }
 
-    private View look(int slot) {
-        View view;
-        try {
-            view = leader.<@Nullable View>read(state -> {
-                JournalTables tables = state.tables();
-                Execution run = tables.run(origin.serial());
-                return run == null ? null : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
-            });
-        } catch (MusterException e) {
-            Driver.LOG.log(Level.DEBUG, () -> "workflow " + key + " is suspended after " + e.getMessage());
-            throw suspend();
+    /**
+     * Repeats a refused read for as long as this node leads. A suspension would lose track of the running attempts,
+     * and the next replay would start them again or cancel their steps.
+     */
+    private @Nullable View read(int slot) {
+        while (true) {
+            try {
+                return leader.<@Nullable View>read(state -> {
+                    JournalTables tables = state.tables();
+                    Execution run = tables.run(origin.serial());
+                    return run == null
+                            ? null
+                            : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
+                });
+            } catch (MusterException e) {
+                Driver.LOG.log(Level.DEBUG, () -> "workflow " + key + " reads again after " + e.getMessage());
+                pause(AFTER_REFUSAL);
+            }
         }
+    }
+
+    private View look(int slot) {
+        View view = read(slot);
         if (view == null || view.execution().state().closed()) {
             running.values().forEach(ActivityRun::abort);
             throw suspend();
