@@ -1,6 +1,7 @@
 package io.muster.service;
 
 import io.muster.MusterConfig;
+import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Simulated nodes that run services, for the tests of this module. */
@@ -24,6 +26,16 @@ public final class ServiceCluster implements AutoCloseable {
 
     /** Starts three nodes; {@code onStart} runs at every start of a node. */
     public ServiceCluster(long seed, Map<String, String> properties, Consumer<Services> onStart, Service... enabled) {
+        this(seed, properties, UnaryOperator.identity(), onStart, enabled);
+    }
+
+    /** Like the other constructor, and passes the handler of each group through {@code decorator}. */
+    public ServiceCluster(
+            long seed,
+            Map<String, String> properties,
+            UnaryOperator<CommandHandler> decorator,
+            Consumer<Services> onStart,
+            Service... enabled) {
         Map<String, String> all =
                 new TreeMap<>(Map.of("muster.election-timeout", "1s", "muster.heartbeat-interval", "250ms"));
         all.putAll(properties);
@@ -32,7 +44,9 @@ public final class ServiceCluster implements AutoCloseable {
                 .nodes(3)
                 .groups(id -> {
                     services.put(id, Services.prepare(config, List.of(enabled)));
-                    return services.get(id).handlers();
+                    Map<String, CommandHandler> handlers = services.get(id).handlers();
+                    handlers.replaceAll((group, handler) -> decorator.apply(handler));
+                    return handlers;
                 })
                 .onStart(node -> {
                     services.get(node.id()).attach(node);

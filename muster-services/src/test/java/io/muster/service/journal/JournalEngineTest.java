@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ApplyContext;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.Service;
@@ -17,6 +18,9 @@ import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
+import io.muster.spi.CommandHandler;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,12 +43,14 @@ class JournalEngineTest extends WorkflowEngineContract {
     private ServiceCluster cluster;
     private long seed = 1;
     private int version = 1;
+    private UnaryOperator<CommandHandler> decorator = UnaryOperator.identity();
 
     @Override
     protected Workflows open() {
         cluster = new ServiceCluster(
                 seed,
                 properties,
+                decorator,
                 services -> {
                     register(
                             services.workflowRegistry(),
@@ -225,6 +232,43 @@ class JournalEngineTest extends WorkflowEngineContract {
             close();
         }
         assertEquals(Set.of(WorkflowState.COMPLETED, WorkflowState.CANCELLED), ends);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler calls) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
+    }
+
+    @Test
+    void withoutAnyNoticeEveryKindOfWaitEnds() throws Exception {
+        List<Object> dropped = new CopyOnWriteArrayList<>();
+        UnaryOperator<ApplyContext> silent = context -> proxy(
+                ApplyContext.class,
+                (self, method, values) ->
+                        method.getName().equals("publish") ? dropped.add(values[0]) : method.invoke(context, values));
+        decorator = handler -> proxy(CommandHandler.class, (self, method, values) -> {
+            if (method.getName().equals("apply")) {
+                values[1] = silent.apply((ApplyContext) values[1]);
+            }
+            return method.invoke(handler, values);
+        });
+        scripts.put("child", (wf, work) -> work.a("child"));
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("undone"));
+            work.flaky(1);
+            wf.sleep(Duration.ofSeconds(3));
+            IntStream.range(0, 4).forEach(i -> wf.child(Scripted.class, "child").join());
+            work.a(wf.receive("go", String.class));
+            return wf.receive("never", String.class);
+        });
+        pass(Duration.ofSeconds(30));
+        run.signal("go", "signal");
+        pass(Duration.ofSeconds(5));
+        run.cancel();
+        assertEquals(WorkflowState.CANCELLED, run.await(LIMIT).state());
+        assertEquals(List.of("try1", "try2", "child", "child", "child", "child", "signal", "undone"), effects);
+        assertTrue(
+                dropped.stream().anyMatch(notice -> notice.toString().equals("POSTED")),
+                "no child was in the other shard");
     }
 
     @Test
