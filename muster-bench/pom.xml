@@ -53,4 +53,63 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- The comparison of workflows with DBOS. The default build neither resolves nor compiles it. -->
+    <profile>
+      <id>dbos</id>
+      <properties>
+        <dbos.version>1.1.0-m6</dbos.version>
+        <hikari.version>7.1.0</hikari.version>
+        <slf4j.version>2.0.18</slf4j.version>
+      </properties>
+      <dependencyManagement>
+        <dependencies>
+          <!-- The libraries of DBOS ask for different versions. -->
+          <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+            <version>${slf4j.version}</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency>
+          <groupId>dev.dbos</groupId>
+          <artifactId>transact</artifactId>
+          <version>${dbos.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.zaxxer</groupId>
+          <artifactId>HikariCP</artifactId>
+          <version>${hikari.version}</version>
+        </dependency>
+        <!-- PostgresServer needs its exceptions. -->
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-api</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/main/java</root>
+                    <root>${project.basedir}/src/dbos/java</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
