@@ -65,19 +65,7 @@ class ThreeNodesTest {
             assertEquals(
                     List.of(), second.groups().stream().filter(second::isLeader).toList());
 
-            cluster.muster("members", "add", "n4", "127.0.0.1:" + cluster.port("n4"), "--learner");
-            assertRole(cluster, "n4", Member.Role.LEARNER);
-            cluster.start("n4", "muster.bootstrap.join", "true", "muster.role", "learner");
-            cluster.muster("members", "promote", "n4");
-            assertRole(cluster, "n4", Member.Role.VOTER);
-            assertTrue(cluster.muster(MusterCli.FAILED, "rolling-restart", "--exec", "true")
-                    .err()
-                    .contains("n4 answers at none"));
-            cluster.muster("members", "demote", "n4");
-            assertRole(cluster, "n4", Member.Role.LEARNER);
-            cluster.muster("members", "remove", "n4");
-            assertRole(cluster, "n4", null);
-            cluster.stop("n4");
+            addPromoteAndRemove(cluster);
 
             String leader = first.glance("default").leaderId();
             List<String> restarted = new ArrayList<>();
@@ -137,5 +125,21 @@ class ThreeNodesTest {
             cluster.awaitReady();
             assertEquals(7, cluster.on("n1").add("tea", 1));
         }
+    }
+
+    private static void addPromoteAndRemove(TestCluster cluster) {
+        cluster.muster("members", "add", "n4", "127.0.0.1:" + cluster.port("n4"), "--learner");
+        assertRole(cluster, "n4", Member.Role.LEARNER);
+        cluster.start("n4", "muster.bootstrap.join", "true", "muster.role", "learner");
+        cluster.muster("members", "promote", "n4");
+        assertRole(cluster, "n4", Member.Role.VOTER);
+        assertTrue(cluster.muster(MusterCli.FAILED, "rolling-restart", "--exec", "true")
+                .err()
+                .contains("n4 answers at none"));
+        cluster.muster("members", "demote", "n4");
+        assertRole(cluster, "n4", Member.Role.LEARNER);
+        cluster.muster("members", "remove", "n4");
+        assertRole(cluster, "n4", null);
+        cluster.stop("n4");
     }
 }
