@@ -18,6 +18,8 @@
     <module.name>io.muster.bench</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
+    <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>
 
   <!-- Weld and SmallRye Config ask for different versions of these. -->
@@ -27,6 +29,11 @@
         <groupId>org.jboss.logging</groupId>
         <artifactId>jboss-logging</artifactId>
         <version>3.6.1.Final</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.microprofile.config</groupId>
+        <artifactId>microprofile-config-api</artifactId>
+        <version>${microprofile-config.version}</version>
       </dependency>
       <dependency>
         <groupId>jakarta.annotation</groupId>
