@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Wallets on three processes: callers repeat their calls with the same key while one fault follows another. */
 @Tag("deep")
 class WalletsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> WALLETS = List.of("a", "b", "c", "d");
     private static final long DELAY = 3000;
 
