@@ -4,6 +4,7 @@ import io.muster.service.entity.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verb {@code dead-letters}. */
@@ -30,8 +31,15 @@ final class DeadLetterVerbs implements Runnable {
         cli.output.change(id + " is queued", () -> cli.client().requeue(id));
     }
 
-    @Command(name = "drop", description = "Deletes a stored message permanently, even if it is pending or running.")
-    void drop(@Parameters(paramLabel = "ID") String id) {
-        cli.output.change(id + " is deleted", () -> cli.client().drop(id));
+    @Command(name = "drop", description = "Deletes a dead letter permanently.")
+    void drop(
+            @Parameters(paramLabel = "ID") String id,
+            @Option(
+                            names = "--state",
+                            paramLabel = "STATE",
+                            defaultValue = "dead",
+                            description = "Deletes a message that is delayed, queued or retrying instead.")
+                    StoredMessage.State state) {
+        cli.output.change(id + " is deleted", () -> cli.client().drop(id, state));
     }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -278,6 +279,10 @@ class SingleNodeTest {
         until("the delivery", () -> TestNode.SENT.equals(List.of("first")));
         assertEquals("[]", cluster.muster("dead-letters", "--json").strip());
         cluster.muster(MusterCli.FAILED, "dead-letters", "requeue", second);
+        String live =
+                cluster.on("n1").mailers.ref("z").after(Duration.ofDays(1)).tell(mailer -> mailer.send("live"));
+        cluster.muster(MusterCli.FAILED, "dead-letters", "drop", live);
+        cluster.muster("dead-letters", "drop", live, "--state", "delayed");
     }
 
     @Test

@@ -108,12 +108,7 @@ record ServiceRoutes(Services services) {
                         "state after limit",
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
-                        in -> entities()
-                                .messages(
-                                        in.choice("state", StoredMessage.State.class)
-                                                .orElse(StoredMessage.State.DEAD),
-                                        in.text("after"),
-                                        in.number("limit", 100))),
+                        in -> entities().messages(state(in), in.text("after"), in.number("limit", 100))),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",
@@ -121,15 +116,21 @@ record ServiceRoutes(Services services) {
                         in -> found(entities().requeue(in.text("id")), in)),
                 Route.change(
                         "dead-letters/drop",
-                        "id!",
-                        "Deletes a stored message.",
-                        in -> found(entities().drop(in.text("id")), in)));
+                        "id! state",
+                        "Deletes a dead letter, or a stored message in another state.",
+                        in -> found(entities().drop(in.text("id"), state(in)), in)));
+    }
+
+    private static StoredMessage.State state(Arguments in) {
+        return in.choice("state", StoredMessage.State.class).orElse(StoredMessage.State.DEAD);
     }
 
     private static void found(boolean found, Arguments in) {
         if (!found) {
             throw new Rejection(
-                    404, "there is no dead letter '" + Names.shown(in.text("id"), 80) + "': list them for their ids");
+                    404,
+                    "there is no " + (state(in) == StoredMessage.State.DEAD ? "dead letter" : state(in) + " message")
+                            + " '" + Names.shown(in.text("id"), 80) + "': list them for their ids");
         }
     }
 

@@ -63,4 +63,13 @@ public interface ClusterEntities {
      * @return false if there is no such message
      */
     boolean drop(String messageId);
+
+    /**
+     * Removes a stored message only if it is in a state, such as a dead letter that has not been requeued meanwhile.
+     *
+     * @param messageId its id
+     * @param state the state that it must be in
+     * @return false if there is no such message in this state
+     */
+    boolean drop(String messageId, StoredMessage.State state);
 }

@@ -92,10 +92,9 @@ public final class ActivityType {
         }
     }
 
-    /** Returns the delay before the next attempt, or empty if there is none. A resumed step has its retries again. */
-    public Optional<Duration> retryAfter(int attempt, Throwable failure) {
-        long used = attempt % (options.retries() + 1L);
-        if (used == 0 || failure instanceof WorkflowFailure) {
+    /** Returns the delay after some attempts since the start or resumption of a step, or empty if none follows. */
+    public Optional<Duration> retryAfter(int used, Throwable failure) {
+        if (used > options.retries() || failure instanceof WorkflowFailure) {
             return Optional.empty();
         }
         Duration first = options.delay();

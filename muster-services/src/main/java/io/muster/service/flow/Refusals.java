@@ -1,6 +1,8 @@
 package io.muster.service.flow;
 
+import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.service.base.Driver;
 
 /** The exceptions that all engines throw to callers. */
 public final class Refusals {
@@ -28,6 +30,14 @@ public final class Refusals {
                 "MUSTER-0882",
                 ServiceException.Reason.CLOSED,
                 "workflow " + type + "/" + key + " has ended and takes no more requests");
+    }
+
+    /** Returns the exception for a signal that the buffer has no room for. */
+    public static OverloadedException tooManySignals(String type, String key) {
+        return new OverloadedException(
+                "the buffer of " + WorkflowEngine.SIGNALS_MAX + " unread signals of workflow " + type + "/" + key,
+                Driver.IDLE,
+                null);
     }
 
     static ServiceException misuse(String text) {

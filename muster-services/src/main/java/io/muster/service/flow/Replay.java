@@ -60,7 +60,7 @@ final class Replay {
         for (var undo = context.nextCompensation(); undo != null; undo = context.nextCompensation()) {
             try {
                 undo.run();
-                context.awaitActivities();
+                context.joinActivities();
             } catch (Exception e) {
                 return new Ending.Parked(
                         "a compensation threw " + Fault.of(e).text() + "; it follows: " + failure,

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,7 +39,7 @@ final class RunContext implements WorkflowContext {
     private final Steps.Run run;
     private final RandomGenerator random;
     private final ArrayDeque<Action> compensations = new ArrayDeque<>();
-    private final TreeSet<Integer> unjoined = new TreeSet<>();
+    private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
     private final IdentityHashMap<Exception, Integer> failedCompensations = new IdentityHashMap<>();
     private Instant now;
     private boolean compensating;
@@ -180,8 +180,7 @@ final class RunContext implements WorkflowContext {
     private <T extends @Nullable Object> Task<T> launch(Call call) {
         ActivityType activity = call.activity();
         int slot = engine(() -> steps.activity(activity, call.arguments()));
-        unjoined.add(slot);
-        return new Step<>(slot, result -> {
+        Task<T> task = new Step<>(slot, result -> {
             Fault fault = result.fault();
             if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
                 return activity.result(result.value());
@@ -193,6 +192,8 @@ final class RunContext implements WorkflowContext {
             }
             throw failure;
         });
+        unjoined.put(slot, task);
+        return task;
     }
 
     @Override
@@ -235,6 +236,9 @@ final class RunContext implements WorkflowContext {
     @Override
     public <I extends @Nullable Object, O extends @Nullable Object> Task<O> child(
             Class<? extends WorkflowCode<I, O>> childClass, I input) {
+        if (catalog.mayArrive(childClass)) {
+            throw engine(() -> steps.stall("the registration of " + childClass.getName() + " as a workflow"));
+        }
         WorkflowType child = catalog.require(childClass);
         Bytes encoded = child.encodeInput(input);
         return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
@@ -283,12 +287,19 @@ final class RunContext implements WorkflowContext {
     /** Waits for the activities that the code did not join, and returns whether a cancellation ended one. */
     boolean awaitActivities() {
         while (!unjoined.isEmpty()) {
-            int slot = unjoined.removeFirst();
+            int slot = unjoined.pollFirstEntry().getKey();
             if (engine(() -> steps.join(slot)).outcome() == HistoryEntry.Outcome.CANCELLED && !compensating) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Waits for the activities that a compensation did not join, and then throws the first failure among them. */
+    void joinActivities() {
+        List<Task<?>> started = List.copyOf(unjoined.values());
+        awaitActivities();
+        started.forEach(Task::join);
     }
 
     void beginCompensation() {

@@ -67,6 +67,9 @@ public interface Steps {
     /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots slot} of the winner. */
     Result any(List<Integer> slots);
 
+    /** Returns the error that unwinds a run for which this node lacks something. It is replayed later. */
+    Error stall(String lacking);
+
     /** Sets the status text. */
     void status(String text);
 

@@ -38,6 +38,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final Map<String, ActivityType> activities = new ConcurrentHashMap<>();
     private final List<Consumer<WorkflowParked>> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean held;
+    private volatile boolean complete;
 
     /** Creates an empty catalog. */
     public WorkflowCatalog() {}
@@ -46,8 +47,9 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return payloads;
     }
 
-    /** Keeps the engine from running code, or lets it, while callers can already start executions. */
+    /** Keeps the engine from running code while callers can already start executions, or ends the registration. */
     public void hold(boolean value) {
+        complete = !value;
         held = value;
     }
 
@@ -69,6 +71,11 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     /** Returns an activity by its stored name, or null. */
     public @Nullable ActivityType activity(String name) {
         return activities.get(name);
+    }
+
+    /** Returns whether a workflow is missing, but may still be registered. */
+    boolean mayArrive(Class<?> type) {
+        return !complete && !byClass.containsKey(type);
     }
 
     WorkflowType require(Class<?> type) {

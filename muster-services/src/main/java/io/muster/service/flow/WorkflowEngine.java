@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * WorkflowType#run} and activities by {@link ActivityType#attempt}, and throw the exceptions of {@link Refusals}.
  */
 public interface WorkflowEngine {
+    /** The most unread signals of one execution. */
+    int SIGNALS_MAX = 1000;
+
     /**
      * An execution with its result.
      *

@@ -1,6 +1,7 @@
 package io.muster.service.inbox;
 
 import io.muster.service.base.Bytes;
+import io.muster.service.entity.StoredMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,6 @@ public sealed interface InboxCommand {
     /** Puts a dead letter back into its inbox. */
     record Requeue(String id) implements InboxCommand {}
 
-    /** Removes a message. */
-    record Drop(String id, boolean onlyIfDelayed) implements InboxCommand {}
+    /** Removes a message if it is in a state, or in any state if that is null. */
+    record Drop(String id, StoredMessage.@Nullable State onlyIf) implements InboxCommand {}
 }

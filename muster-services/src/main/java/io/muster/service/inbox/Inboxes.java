@@ -128,13 +128,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                     queue(message.id(), message.call(), nextPosition(context), 0, message.failure(), context);
                 });
             case InboxCommand.Drop drop ->
-                change(
-                        drop.id(),
-                        message -> !drop.onlyIfDelayed() || message.state() == StoredMessage.State.DELAYED,
-                        message -> {
-                            remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
-                            context.wakeWorker(message.call().to());
-                        });
+                change(drop.id(), message -> drop.onlyIf() == null || message.state() == drop.onlyIf(), message -> {
+                    remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
+                    context.wakeWorker(message.call().to());
+                });
         };
     }
 

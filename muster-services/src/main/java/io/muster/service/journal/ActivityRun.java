@@ -28,6 +28,10 @@ final class ActivityRun {
     private static final Duration FIRST_STALL = Duration.ofMillis(50);
     private static final Duration LONGEST_STALL = Duration.ofSeconds(2);
 
+    /** If a later leader exists, the note with this text is refused, which ends this leader's work. */
+    private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
+            + " Give each cluster on this database its own muster.cluster.name, and delete the row";
+
     private final JournalWorker worker;
     private final Host host;
     private final RunWriter writer;
@@ -35,6 +39,7 @@ final class ActivityRun {
     private final ActivityType type;
     private final int slot;
     private final Attempt attempt;
+    private final int forgiven;
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean finished;
     /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
@@ -43,7 +48,14 @@ final class ActivityRun {
     private long deadline;
     private boolean timedOut;
 
-    ActivityRun(JournalWorker worker, RunWriter writer, Wakeup wakeup, ActivityType type, int slot, Attempt attempt) {
+    ActivityRun(
+            JournalWorker worker,
+            RunWriter writer,
+            Wakeup wakeup,
+            ActivityType type,
+            int slot,
+            Attempt attempt,
+            int forgiven) {
         this.worker = worker;
         this.host = worker.leader().node().host();
         this.writer = writer;
@@ -51,6 +63,7 @@ final class ActivityRun {
         this.type = type;
         this.slot = slot;
         this.attempt = attempt;
+        this.forgiven = forgiven;
     }
 
     boolean finished() {
@@ -62,22 +75,18 @@ final class ActivityRun {
             Duration pause = FIRST_STALL;
             boolean noted = false;
             SqlSteps.Result result = once(arguments, trace);
-            while (result instanceof SqlSteps.Stalled stalled) {
+            while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 // One quick repetition, as after a deadlock, is not worth an entry.
                 if (!noted && pause.compareTo(FIRST_STALL) > 0) {
-                    noted = writer.write(new JournalCommand.Note(
-                            "the database, for activity '" + type.name() + "': " + stalled.reason()));
+                    String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
+                    noted = writer.write(
+                            new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
                 }
                 host.sleep(pause);
                 pause = Waits.min(pause.multipliedBy(2), LONGEST_STALL);
                 result = once(arguments, trace);
             }
-            if (result instanceof SqlSteps.Fenced) {
-                // A later leader exists. Until this node learns of it, a repetition would only be fenced again.
-                host.sleep(LONGEST_STALL);
-            } else {
-                record(result);
-            }
+            record(result);
         } finally {
             finished = true;
             wakeup.signal();
@@ -208,7 +217,7 @@ final class ActivityRun {
         Throwable cause = result instanceof SqlSteps.Failed failed ? failed.cause() : null;
         long retryAfter = cause == null
                 ? -1
-                : type.retryAfter(attempt.attempt(), cause)
+                : type.retryAfter(attempt.attempt() - forgiven, cause)
                         .map(Duration::toMillis)
                         .orElse(-1L);
         writer.write(new JournalCommand.Attempted(

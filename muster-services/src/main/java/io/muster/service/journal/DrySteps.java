@@ -60,4 +60,9 @@ final class DrySteps extends ReplaySteps {
     public void status(String text) {
         check();
     }
+
+    @Override
+    public Error stall(String lacking) {
+        return park("the code needs " + lacking);
+    }
 }

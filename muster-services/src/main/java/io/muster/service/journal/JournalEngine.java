@@ -1,11 +1,12 @@
 package io.muster.service.journal;
 
 import io.muster.Consistency;
+import io.muster.Host;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
 import io.muster.service.base.Bytes;
-import io.muster.service.base.Driver;
 import io.muster.service.base.Names;
+import io.muster.service.base.Waits;
 import io.muster.service.flow.Payloads;
 import io.muster.service.flow.Refusals;
 import io.muster.service.flow.WorkflowCatalog;
@@ -106,7 +107,7 @@ final class JournalEngine implements WorkflowEngine {
     private JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
         JournalReply reply = client.call(shard, command, options);
         return switch (reply.status()) {
-            case OK -> reply;
+            case OK, FULL -> reply;
             case UNKNOWN -> throw Refusals.unknown(key.type(), key.key());
             case CLOSED -> throw Refusals.closed(key.type(), key.key());
             case CONFLICT -> throw Refusals.conflict(key.type(), key.key());
@@ -184,31 +185,46 @@ final class JournalEngine implements WorkflowEngine {
                 .toList();
     }
 
-    /** A refusal in apply would be kept under the idempotency key, so what can pass is refused before the write. */
+    /**
+     * A refusal in apply is kept under its idempotency key. All repetitions of a signal therefore use the same sequence
+     * of keys, and go on to the next one only after a refusal.
+     */
     @Override
     public void signal(String type, String name, String signal, Bytes value, @Nullable String idempotencyKey) {
         RunKey key = new RunKey(type, name);
         ShardId shard = shard(key);
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, client.options().timeout());
+        for (int round = 0; round == 0 || Waits.left(host, deadline).isPositive(); round++) {
+            Execution run = admit(key, shard, signal, value);
+            WriteOptions options = client.options();
+            if (idempotencyKey != null) {
+                String text = run.origin().runId() + "/" + round + "/" + idempotencyKey;
+                byte[] scoped = Payloads.sha256(text.getBytes(StandardCharsets.UTF_8));
+                options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
+            }
+            JournalReply reply = call(key, shard, new JournalCommand.Signal(key, signal, value), options);
+            if (reply.status() == JournalReply.Status.OK) {
+                return;
+            }
+        }
+        throw Refusals.tooManySignals(type, name);
+    }
+
+    /** Refuses a signal that has no room, without a write. */
+    private Execution admit(RunKey key, ShardId shard, String signal, Bytes value) {
         Execution run = execution(key, shard, Consistency.LINEARIZABLE);
         if (run == null) {
-            throw Refusals.unknown(type, name);
+            throw Refusals.unknown(key.type(), key.key());
         }
         // A signal that is awaited lets accepted work finish, so no bound applies to it.
         if (!run.state().closed() && !read(shard, Consistency.LOCAL, tables -> tables.awaits(run, signal))) {
             if (read(shard, Consistency.LOCAL, tables -> tables.unread(key).size()) >= JournalTables.SIGNALS_MAX) {
-                throw new OverloadedException(
-                        "the buffer of " + JournalTables.SIGNALS_MAX + " unread signals of workflow " + key,
-                        Driver.IDLE,
-                        null);
+                throw Refusals.tooManySignals(key.type(), key.key());
             }
             makeRoom(shard, value.size() + ROW_BYTES);
         }
-        WriteOptions options = client.options();
-        if (idempotencyKey != null) {
-            byte[] scoped = Payloads.sha256((run.origin().runId() + idempotencyKey).getBytes(StandardCharsets.UTF_8));
-            options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
-        }
-        call(key, shard, new JournalCommand.Signal(key, signal, value), options);
+        return run;
     }
 
     @Override

@@ -9,11 +9,13 @@ record JournalReply(Status status, @Nullable UUID runId) {
     static final JournalReply UNKNOWN = new JournalReply(Status.UNKNOWN, null);
     static final JournalReply CLOSED = new JournalReply(Status.CLOSED, null);
     static final JournalReply CONFLICT = new JournalReply(Status.CONFLICT, null);
+    static final JournalReply FULL = new JournalReply(Status.FULL, null);
 
     enum Status {
         OK,
         UNKNOWN,
         CLOSED,
-        CONFLICT
+        CONFLICT,
+        FULL
     }
 }

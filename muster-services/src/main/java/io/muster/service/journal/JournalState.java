@@ -11,6 +11,7 @@ import io.muster.service.workflow.WorkflowState;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                     case JournalCommand.Advance advance ->
                         change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
                     case JournalCommand.Start start -> start(start, context);
-                    case JournalCommand.Signal signal ->
-                        change(signal.key(), context, run -> run.signal(signal.name(), signal.value()));
+                    case JournalCommand.Signal signal -> signal(signal, context);
                     case JournalCommand.Cancel cancel -> change(cancel.key(), context, Transition::cancel);
                     case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
                     case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
@@ -68,6 +68,12 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         change.accept(transition);
         transition.save();
         return JournalReply.OK;
+    }
+
+    private JournalReply signal(JournalCommand.Signal signal, PartContext<JournalCommand> context) {
+        AtomicBoolean taken = new AtomicBoolean(true);
+        JournalReply reply = change(signal.key(), context, run -> taken.set(run.signal(signal.name(), signal.value())));
+        return taken.get() ? reply : JournalReply.FULL;
     }
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalTables {
     static final int SLOTS_MAX = 10_000;
     static final long BYTES_MAX = 4L << 20;
-    static final int SIGNALS_MAX = 1000;
+    static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
 
     /** The slot of the timer that ends the retention. */
     static final int RETENTION = -1;
@@ -132,14 +132,14 @@ final class JournalTables {
         return slots.find(new Slot.Key(serial, slot));
     }
 
-    /** Returns the activities of a run whose next attempt is due, with the attempts so far. */
-    Map<Integer, Integer> due(long serial) {
+    /** Returns the activities of a run whose next attempt is due. */
+    Map<Integer, Slot> due(long serial) {
         if (due.isEmpty()) {
             return Map.of();
         }
-        Map<Integer, Integer> attempts = new TreeMap<>();
+        Map<Integer, Slot> attempts = new TreeMap<>();
         for (Slot.Key key : due.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
-            attempts.put(key.slot(), slots.require(key).attempts());
+            attempts.put(key.slot(), slots.require(key));
         }
         return attempts;
     }

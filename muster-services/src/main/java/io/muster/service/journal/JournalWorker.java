@@ -127,7 +127,7 @@ final class JournalWorker implements PartWorker {
         }
     }
 
-    /** Replays a run, or returns false if this node must not. */
+    /** Replays a run, or returns false if this node cannot. */
     private boolean take(RunKey key, Execution run, Wakeup wakeup) throws InterruptedException {
         WorkflowType type = engine.catalog().workflow(key.type());
         int version = run.origin().spec().version();
@@ -147,18 +147,19 @@ final class JournalWorker implements PartWorker {
         boolean inherited = run.token() != leader.token();
         Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
         RunWriter writer = new RunWriter(leader, run, permit.orElse(null));
+        LiveSteps steps = new LiveSteps(this, key, run, writer, wakeup);
         try {
             Ending ending = inherited && permit.isEmpty()
                     ? new Ending.Parked(
                             ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
-                    : replay(type, key, run, new LiveSteps(this, key, run, writer, wakeup));
+                    : replay(type, key, run, steps);
             if (ending != null) {
                 finish(type, key, ending, writer);
             }
         } finally {
             writer.releasePermit();
         }
-        return true;
+        return !steps.stalled();
     }
 
     private @Nullable Ending replay(WorkflowType type, RunKey key, Execution run, LiveSteps steps)

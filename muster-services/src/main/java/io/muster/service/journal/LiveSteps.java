@@ -48,9 +48,11 @@ final class LiveSteps extends ReplaySteps {
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
     private boolean ahead;
 
+    private boolean stalled;
+
     private record Call(ActivityType type, Bytes arguments) {}
 
-    private record View(Execution execution, @Nullable Slot slot, Map<Integer, Integer> due) {}
+    private record View(Execution execution, @Nullable Slot slot, Map<Integer, Slot> due) {}
 
     LiveSteps(JournalWorker worker, RunKey key, Execution execution, RunWriter writer, Wakeup wakeup) {
         super(key, execution.origin());
@@ -141,17 +143,17 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private void startUnstarted() {
-        unstarted.forEach(slot -> start(slot, 1));
+        unstarted.forEach(slot -> start(slot, 1, 0));
         unstarted.clear();
     }
 
-    private void start(int slot, int attempt) {
+    private void start(int slot, int attempt, int forgiven) {
         Call call = open.get(slot);
         if (call == null) {
             throw park(difference(slot, "waits before it reaches that slot"));
         }
         Attempt context = new Attempt(origin.stepKey(slot), attempt, leader.token(), key.key(), null);
-        ActivityRun activity = new ActivityRun(worker, writer, wakeup, call.type(), slot, context);
+        ActivityRun activity = new ActivityRun(worker, writer, wakeup, call.type(), slot, context, forgiven);
         String trace = WorkflowTelemetry.trace(key, origin.runId());
         if (!leader.start("muster-activity", () -> activity.run(call.arguments(), trace))) {
             throw suspend();
@@ -221,9 +223,9 @@ final class LiveSteps extends ReplaySteps {
             throw park(difference(firstUnreached(), "waits for slot " + awaited));
         }
         startUnstarted();
-        view.due().forEach((slot, attempts) -> {
+        view.due().forEach((slot, row) -> {
             if (!running.containsKey(slot)) {
-                start(slot, attempts + 1);
+                start(slot, row.attempts() + 1, row.forgiven());
             }
         });
     }
@@ -282,5 +284,23 @@ final class LiveSteps extends ReplaySteps {
     public void status(String text) {
         check();
         writer.status(text);
+    }
+
+    @Override
+    public Error stall(String lacking) {
+        check();
+        stalled = true;
+        String text = lacking + " on node '" + leader.node().id() + "'";
+        if (!text.equals(execution.stall())) {
+            // The journal may not have matched yet, so no activity may start.
+            unstarted.clear();
+            add(new JournalCommand.Note(text));
+        }
+        return suspend();
+    }
+
+    /** Returns whether the run lacks something, so that an immediate replay would be in vain. */
+    boolean stalled() {
+        return stalled;
     }
 }

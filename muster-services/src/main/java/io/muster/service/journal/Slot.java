@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the result; while an {@code ANY} is pending, the slots that it waits for
  * @param fault the latest failure, or null
  * @param attempts the recorded attempts at an activity
+ * @param forgiven the attempts before the latest resumption, which do not count against the retries
  * @param time the log time of the latest change
  * @param token the shard's token at that time
  */
@@ -29,6 +30,7 @@ record Slot(
         Bytes value,
         @Nullable Fault fault,
         int attempts,
+        int forgiven,
         long time,
         long token) {
     enum Phase {
@@ -53,6 +55,10 @@ record Slot(
 
     boolean done() {
         return phase != Phase.PENDING && phase != Phase.BACKOFF && phase != Phase.DUE;
+    }
+
+    Slot resumed() {
+        return new Slot(kind, name, phase, value, fault, attempts, attempts, time, token);
     }
 
     long weight() {

@@ -127,12 +127,23 @@ final class Transition {
     }
 
     private Slot pending(HistoryEntry.Kind kind, String name, Bytes value) {
-        return new Slot(kind, name, Slot.Phase.PENDING, value, null, 0, now, context.token());
+        return new Slot(kind, name, Slot.Phase.PENDING, value, null, 0, 0, now, context.token());
     }
 
     private void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault fault) {
         tables.timers.cancel(at(slot));
-        put(slot, new Slot(old.kind(), old.name(), phase, value, fault, old.attempts(), now, context.token()));
+        put(
+                slot,
+                new Slot(
+                        old.kind(),
+                        old.name(),
+                        phase,
+                        value,
+                        fault,
+                        old.attempts(),
+                        old.forgiven(),
+                        now,
+                        context.token()));
     }
 
     /** Gives a pending step its outcome, and lets the code go on if it waits for that. */
@@ -167,6 +178,7 @@ final class Transition {
 
     private void attempted(JournalCommand.Attempted attempt) {
         Fault fault = attempt.fault();
+        Slot old = slot(attempt.slot());
         Slot.Phase phase =
                 fault == null ? Slot.Phase.OK : attempt.retryAfter() < 0 ? Slot.Phase.FAILED : Slot.Phase.BACKOFF;
         put(
@@ -178,6 +190,7 @@ final class Transition {
                         attempt.result(),
                         fault,
                         attempt.attempt(),
+                        old == null ? 0 : old.forgiven(),
                         now,
                         context.token()));
         if (fault != null) {
@@ -311,7 +324,8 @@ final class Transition {
         }
     }
 
-    void signal(String name, Bytes value) {
+    /** Returns false, and changes nothing, if the signal would have to wait in a full buffer. */
+    boolean signal(String name, Bytes value) {
         int awaited = await == null ? -1 : await.slot();
         Slot row = slot(awaited);
         boolean wanted = row != null
@@ -324,10 +338,13 @@ final class Transition {
                 .isPresent();
         if (row != null && wanted && !late) {
             fill(awaited, row, Slot.Phase.OK, value, null);
+        } else if (tables.unread(key).size() >= JournalTables.SIGNALS_MAX) {
+            return false;
         } else {
             tables.signals.put(
                     new JournalTables.SignalKey(key, tables.serials.next()), new JournalTables.Signal(name, value));
         }
+        return true;
     }
 
     void fire(int slot) {
@@ -370,7 +387,7 @@ final class Transition {
         }
         Slot failed = slot(retry);
         if (failed != null && failed.phase() == Slot.Phase.FAILED) {
-            move(retry, failed, Slot.Phase.DUE, Bytes.EMPTY, failed.fault());
+            move(retry, failed.resumed(), Slot.Phase.DUE, Bytes.EMPTY, failed.fault());
         }
         state = WorkflowState.RUNNING;
         token = context.token();

@@ -324,7 +324,12 @@ public final class ManagementClient implements AutoCloseable {
         endpoints.post("dead-letters/requeue", "id", messageId);
     }
 
-    /** Deletes a dead letter, or any other stored message. */
+    /** Deletes a stored message if it is in a state. */
+    public void drop(String messageId, StoredMessage.State state) {
+        endpoints.post("dead-letters/drop", "id", messageId, "state", state.name());
+    }
+
+    /** Deletes a dead letter, unless it has been requeued. */
     public void drop(String messageId) {
         endpoints.post("dead-letters/drop", "id", messageId);
     }

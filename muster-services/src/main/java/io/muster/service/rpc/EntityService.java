@@ -138,7 +138,12 @@ final class EntityService implements ClusterEntities {
 
     @Override
     public boolean drop(String messageId) {
-        return change(messageId, new InboxCommand.Drop(messageId, false));
+        return change(messageId, new InboxCommand.Drop(messageId, null));
+    }
+
+    @Override
+    public boolean drop(String messageId, StoredMessage.State state) {
+        return change(messageId, new InboxCommand.Drop(messageId, state));
     }
 
     private boolean change(String messageId, InboxCommand command) {
@@ -175,7 +180,7 @@ final class EntityService implements ClusterEntities {
 
         @Override
         public boolean cancel(String messageId) {
-            return change(messageId, new InboxCommand.Drop(messageId, true));
+            return change(messageId, new InboxCommand.Drop(messageId, StoredMessage.State.DELAYED));
         }
 
         @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The statements on {@code muster_fence} and {@code muster_effect}, for PostgreSQL and, in unit tests, H2. */
 final class EffectTables {
     private static final int SWEEP_PAGE = 1000;
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private final Connection connection;
     private final boolean postgres;
@@ -84,13 +85,27 @@ final class EffectTables {
         }
     }
 
-    /** Waits for the open transactions of earlier leaders, which share a lock on the row. */
-    void raiseFence(String shard, long token, Duration timeout) throws SQLException {
+    /**
+     * Waits for the open transactions of earlier leaders, which share a lock on the row. It returns false after two
+     * seconds, so that the caller can report the wait.
+     */
+    boolean raiseFence(String shard, long token, Duration timeout) throws SQLException {
         limitIdleTime(timeout);
-        if (!insert("insert into muster_fence (shard, token) values (?, ?)", shard, token)) {
-            execute("update muster_fence set token = ? where shard = ? and token < ?", token, shard, token);
+        if (postgres) {
+            execute("select set_config('lock_timeout', '2s', true)");
+        }
+        try {
+            if (!insert("insert into muster_fence (shard, token) values (?, ?)", shard, token)) {
+                execute("update muster_fence set token = ? where shard = ? and token < ?", token, shard, token);
+            }
+        } catch (SQLException e) {
+            if (LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+                return false;
+            }
+            throw e;
         }
         connection.commit();
+        return true;
     }
 
     long fence(String shard) throws SQLException {

@@ -69,7 +69,9 @@ public final class JdbcSteps implements SqlSteps {
             tablesExist = true;
         }
         if (fences.getOrDefault(shard, 0L) < step.token()) {
-            tables.raiseFence(shard, step.token(), step.timeout());
+            if (!tables.raiseFence(shard, step.token(), step.timeout())) {
+                return new Stalled("a transaction of an earlier leader holds the row of " + shard + " in muster_fence");
+            }
             fences.merge(shard, step.token(), Math::max);
         }
         tables.limitIdleTime(step.timeout());

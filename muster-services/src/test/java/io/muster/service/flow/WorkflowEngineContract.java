@@ -48,6 +48,8 @@ public abstract class WorkflowEngineContract {
     /** The workflow code by input; a test replaces an entry to deploy other code. */
     protected final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
+    private final List<WorkflowRegistry> registries = new CopyOnWriteArrayList<>();
+
     /** Starts the engine, and calls {@link #register} on each of its nodes. */
     protected abstract Workflows open();
 
@@ -66,6 +68,8 @@ public abstract class WorkflowEngineContract {
         int flaky(int failures);
 
         void refuse();
+
+        void refuseThenFail(int failures);
 
         void slow(String effect, long millis) throws InterruptedException;
 
@@ -114,6 +118,14 @@ public abstract class WorkflowEngineContract {
         }
 
         @Override
+        public void refuseThenFail(int failures) {
+            if (context.attempt() == 1) {
+                refuse();
+            }
+            flaky(failures + 1);
+        }
+
+        @Override
         public void refuse() {
             a("refuse");
             throw new WorkflowFailure("no");
@@ -132,9 +144,10 @@ public abstract class WorkflowEngineContract {
     }
 
     protected final void register(WorkflowRegistry registry, int version, Host host) {
+        registries.add(registry);
         Work work =
                 registry.activities(Work.class, new Worker(registry.activityContext(), host), name -> switch (name) {
-                    case "flaky", "refuse" -> ActivityOptions.DEFAULT.withRetries(2);
+                    case "flaky", "refuse", "refuseThenFail" -> ActivityOptions.DEFAULT.withRetries(2);
                     case "slow" -> ActivityOptions.DEFAULT.withTimeout(Duration.ofSeconds(4));
                     default -> ActivityOptions.DEFAULT;
                 });
@@ -343,6 +356,40 @@ public abstract class WorkflowEngineContract {
         run.resume();
         assertEquals("expected", reach(run, WorkflowState.FAILED).failure());
         assertEquals(List.of("try1", "try2", "try3", "try4", "try5", "last"), effects);
+    }
+
+    @Test
+    void aCompensationThatIsNotJoinedParksAndIsResumedWithAllItsRetries() {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("last"));
+            wf.compensate(() -> wf.start(() -> work.refuseThenFail(2)));
+            throw new WorkflowFailure("expected");
+        });
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("Work.refuseThenFail"));
+        assertEquals(List.of("refuse"), effects);
+        run.resume();
+        reach(run, WorkflowState.FAILED);
+        assertEquals(List.of("refuse", "try2", "try3", "try4", "last"), effects);
+    }
+
+    public record Late() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            return input;
+        }
+    }
+
+    @Test
+    void aParentWaitsForTheRegistrationOfItsChild() throws Exception {
+        var run = start("k", (wf, work) -> wf.child(Late.class, work.a("late")).join());
+        for (int i = 0; i < 600 && !run.describe().waitingFor().contains(Late.class.getName()); i++) {
+            pass(Duration.ofMillis(100));
+        }
+        assertTrue(run.describe().waitingFor().startsWith("the registration of"));
+        assertEquals(WorkflowState.RUNNING, run.describe().state());
+        registries.forEach(registry -> registry.register(Late.class, WorkflowOptions.named("late"), Late::new));
+        assertEquals("late", run.join(LIMIT));
+        assertEquals(List.of("late"), effects);
     }
 
     @Test

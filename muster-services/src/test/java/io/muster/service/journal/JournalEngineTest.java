@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -346,6 +347,40 @@ class JournalEngineTest extends WorkflowEngineContract {
         pass(Duration.ofSeconds(5));
         assertEquals(List.of(), workflows.list(WorkflowQuery.ALL).executions());
         assertEquals(0, metric("muster_shard_bytes"));
+    }
+
+    @Test
+    void concurrentSendersStopAtTheBoundAndARefusedKeyCanBeUsedAgain() throws Exception {
+        var run = start("k", (wf, work) -> {
+            wf.receive("go", String.class);
+            int count = 0;
+            while (wf.receive("n", Integer.class, Duration.ZERO).isPresent() && count < 19) {
+                count++;
+            }
+            return work.a(wf.receive("again", String.class));
+        });
+        List<CompletableFuture<Boolean>> sent = IntStream.range(0, 1010)
+                .mapToObj(i -> cluster.fork("n1", () -> {
+                    cluster.on("n1").node().host().sleep(Duration.ofMillis(i / 101 * 200L));
+                    try {
+                        run.signal("n", i, "key" + i);
+                        return true;
+                    } catch (OverloadedException full) {
+                        return false;
+                    }
+                }))
+                .toList();
+        int[] refused = IntStream.range(0, 1010)
+                .filter(i -> !cluster.sim().await(sent.get(i)))
+                .toArray();
+        assertEquals(10, refused.length);
+        run.signal("go", "");
+        pass(Duration.ofSeconds(3));
+        for (int i = 0; i < 20; i++) {
+            run.signal("n", refused[i % 10], "key" + refused[i % 10]);
+        }
+        IntStream.range(0, 10).forEach(i -> run.signal("n", i));
+        assertThrows(OverloadedException.class, () -> run.signal("n", 0));
     }
 
     @Test

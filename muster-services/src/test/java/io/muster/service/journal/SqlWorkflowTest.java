@@ -154,6 +154,7 @@ class SqlWorkflowTest {
             assertTrue(freezeAtEachCall(cluster, false) >= 6);
             assertTrue(freezeAtEachCall(cluster, true) >= 4);
 
+            showsTheFence(cluster);
             server.stop();
             cluster.on("n1").workflows().start(Booking.class, "outage", false);
             String leader = sim.leader("muster-shard-0");
@@ -166,6 +167,27 @@ class SqlWorkflowTest {
             assertTrue(stalled.waitingFor().startsWith("the database"), stalled::toString);
             server.restart();
             check(cluster, "outage", false);
+        }
+    }
+
+    private void showsTheFence(ServiceCluster cluster) throws Exception {
+        try (Connection other = database.getConnection();
+                var statement = other.createStatement()) {
+            statement.execute("update muster_fence set token = token * 2");
+            var fenced = cluster.on("n1").workflows().start(Booking.class, "fenced", false);
+            cluster.sim().runFor(Duration.ofSeconds(1));
+            assertTrue(fenced.describe().waitingFor().contains("muster_fence has a higher token"));
+            statement.execute("update muster_fence set token = 1");
+            check(cluster, "fenced", false);
+
+            statement.execute("update muster_fence set token = 1");
+            other.setAutoCommit(false);
+            statement.execute("select * from muster_fence for share");
+            var held = cluster.on("n1").workflows().start(Booking.class, "held", false);
+            cluster.sim().runFor(Duration.ofMillis(120));
+            assertTrue(held.describe().waitingFor().contains("a transaction of an earlier leader"));
+            other.rollback();
+            check(cluster, "held", false);
         }
     }
 
