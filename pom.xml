@@ -25,6 +25,7 @@
     <module>muster-mvstore</module>
     <module>muster-services</module>
     <module>muster-cdi</module>
+    <module>muster-temporal</module>
     <module>muster-cli</module>
     <module>muster-helidon-example</module>
     <module>muster-bench</module>
@@ -57,6 +58,8 @@
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <temporal.version>1.38.0</temporal.version>
+    <gson.version>2.11.0</gson.version>
     <cdi-api.version>4.0.1</cdi-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
     <microprofile-config.version>3.1</microprofile-config.version>

@@ -19,6 +19,8 @@
     <!-- Manifests of Helidon jars list neighbours that a Maven repository keeps elsewhere: not ours to mend. -->
     <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
     <javac.lint>all,-processing,-path,-classfile</javac.lint>
+    <!-- With -Dtemporal.scope=runtime the jar can run its orders on Temporal. -->
+    <temporal.scope>test</temporal.scope>
   </properties>
 
   <dependencyManagement>
@@ -106,6 +108,12 @@
       <artifactId>helidon-scheduling</artifactId>
       <version>${helidon-scheduling.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-temporal</artifactId>
+      <version>${project.version}</version>
+      <scope>${temporal.scope}</scope>
     </dependency>
     <!-- The process tests run its jar. -->
     <dependency>

@@ -182,6 +182,15 @@
     <allow pkg="io.muster.service"/>
   </subpackage>
 
+  <!-- The engine for Temporal implements the ports of the workflows. -->
+  <subpackage name="temporal">
+    <allow pkg="io.temporal"/>
+    <allow pkg="io.grpc"/>
+    <allow pkg="com.google.protobuf"/>
+    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.(codec|temporal\.spi|service\.(base|flow|sql|workflow))" regex="true"/>
+  </subpackage>
+
   <!-- The CDI binding sees the API and the codec, but no log, wire format or socket. -->
   <subpackage name="cdi">
     <disallow pkg="jakarta.ws.rs"/>

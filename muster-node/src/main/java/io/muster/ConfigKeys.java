@@ -459,6 +459,7 @@ public final class ConfigKeys {
         keys.addAll(SecurityKeys.ALL);
         keys.addAll(ManagementKeys.ALL);
         keys.addAll(ServiceKeys.ALL);
+        keys.addAll(WorkflowKeys.ALL);
         keys.addAll(ShardKeys.ALL);
         return keys;
     }

@@ -112,8 +112,11 @@ class MusterExceptionTest {
     void thePageHasEachCodeOfTheSourcesAndNoOthers() throws IOException {
         Set<String> codes =
                 samples().stream().map(MusterException::code).collect(Collectors.toCollection(TreeSet::new));
-        for (Path module :
-                List.of(Path.of("../muster-node"), Path.of("../muster-services"), Path.of("../muster-cdi"))) {
+        for (Path module : List.of(
+                Path.of("../muster-node"),
+                Path.of("../muster-services"),
+                Path.of("../muster-cdi"),
+                Path.of("../muster-temporal"))) {
             try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
                 for (Path file :
                         files.filter(f -> f.toString().endsWith(".java")).toList()) {

@@ -80,7 +80,7 @@ public final class Services implements AutoCloseable {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
             case ENTITIES -> new EntityModule(shardModule(), sql);
-            case WORKFLOWS -> new WorkflowModule(shardModule(), sql);
+            case WORKFLOWS -> new WorkflowModule(config, shardModule(), sql);
         };
     }
 

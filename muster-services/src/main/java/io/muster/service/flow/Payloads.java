@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,12 @@ public final class Payloads {
         ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES * slots.size());
         slots.forEach(buffer::putInt);
         return Bytes.of(buffer.array());
+    }
+
+    /** Returns the name of a wait for the first of some slots. */
+    public static String nameOf(List<Integer> slots) {
+        String all = slots.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return all.length() <= 40 ? all : slots.size() + " slots #" + Integer.toHexString(slots.hashCode());
     }
 
     /** Decodes slot numbers. */

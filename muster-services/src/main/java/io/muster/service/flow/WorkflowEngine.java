@@ -19,6 +19,9 @@ public interface WorkflowEngine {
     /** The most unread signals of one execution. */
     int SIGNALS_MAX = 1000;
 
+    /** The most mismatches that {@link #verify} reports. */
+    int MISMATCHES_MAX = 1000;
+
     /**
      * An execution with its result.
      *
@@ -59,4 +62,7 @@ public interface WorkflowEngine {
 
     /** Returns why this node must not report that it is ready, or empty. */
     Optional<String> unready();
+
+    /** Ends the engine's threads and connections. */
+    void stop();
 }

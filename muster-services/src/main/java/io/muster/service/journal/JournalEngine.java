@@ -5,8 +5,8 @@ import io.muster.Host;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
 import io.muster.service.base.Bytes;
-import io.muster.service.base.Names;
 import io.muster.service.base.Waits;
+import io.muster.service.flow.Pages;
 import io.muster.service.flow.Payloads;
 import io.muster.service.flow.Refusals;
 import io.muster.service.flow.WorkflowCatalog;
@@ -24,14 +24,13 @@ import io.muster.service.workflow.WorkflowState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
@@ -247,34 +246,13 @@ final class JournalEngine implements WorkflowEngine {
 
     @Override
     public WorkflowPage list(WorkflowQuery query) {
-        RunKey after = parse(query.cursor());
+        Pages.Position last = Pages.after(query.cursor());
+        RunKey after = new RunKey(last.type(), last.key());
         int limit = query.limit();
-        List<WorkflowInfo> found = shards().stream()
+        Stream<WorkflowInfo> found = shards().stream()
                 .flatMap(shard ->
-                        read(shard, Consistency.LINEARIZABLE, tables -> tables.page(query, after, limit + 1)).stream())
-                .sorted(Comparator.comparing(WorkflowInfo::type).thenComparing(WorkflowInfo::key))
-                .toList();
-        if (found.size() <= limit) {
-            return new WorkflowPage(found, "");
-        }
-        WorkflowInfo last = found.get(limit - 1);
-        byte[] cursor = (last.type() + '\0' + last.key()).getBytes(StandardCharsets.UTF_8);
-        return new WorkflowPage(
-                found.subList(0, limit), Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
-    }
-
-    private static RunKey parse(String cursor) {
-        if (cursor.isEmpty()) {
-            return new RunKey("", "");
-        }
-        String[] parts = cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
-                ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)
-                : new String[0];
-        if (parts.length != 2) {
-            throw new IllegalArgumentException("'" + Names.shown(cursor, 40)
-                    + "' is not a cursor: pass that of the previous page, or none for the first");
-        }
-        return new RunKey(parts[0], parts[1]);
+                        read(shard, Consistency.LINEARIZABLE, tables -> tables.page(query, after, limit + 1)).stream());
+        return Pages.first(found, limit, false);
     }
 
     @Override
@@ -285,5 +263,10 @@ final class JournalEngine implements WorkflowEngine {
     @Override
     public Optional<String> unready() {
         return verifier.unready();
+    }
+
+    @Override
+    public void stop() {
+        verifier.stop();
     }
 }

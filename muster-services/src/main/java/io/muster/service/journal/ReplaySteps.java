@@ -181,7 +181,7 @@ abstract class ReplaySteps implements Steps {
 
     @Override
     public final Result any(List<Integer> slots) {
-        return join(schedule(HistoryEntry.Kind.ANY, Slot.nameOf(slots), Payloads.ofSlots(slots), null, true));
+        return join(schedule(HistoryEntry.Kind.ANY, Payloads.nameOf(slots), Payloads.ofSlots(slots), null, true));
     }
 
     @Override

@@ -5,9 +5,7 @@ import io.muster.service.flow.Fault;
 import io.muster.service.flow.Steps;
 import io.muster.service.workflow.HistoryEntry;
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,11 +91,5 @@ record Slot(
     /** Describes a call for messages. */
     static String describe(HistoryEntry.Kind kind, String name) {
         return kind.name().toLowerCase(Locale.ROOT) + (name.isEmpty() ? "" : " '" + name + "'");
-    }
-
-    /** Returns the name of a wait for the first of some slots. */
-    static String nameOf(List<Integer> slots) {
-        String all = slots.stream().map(String::valueOf).collect(Collectors.joining(","));
-        return all.length() <= 40 ? all : slots.size() + " slots #" + Integer.toHexString(slots.hashCode());
     }
 }

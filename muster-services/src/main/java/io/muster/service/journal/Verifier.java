@@ -7,6 +7,7 @@ import io.muster.MusterNode;
 import io.muster.service.base.Driver;
 import io.muster.service.base.Waits;
 import io.muster.service.flow.Ending;
+import io.muster.service.flow.WorkflowEngine;
 import io.muster.service.flow.WorkflowType;
 import io.muster.service.shard.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * keeps this node from running a workflow until all its executions match.
  */
 final class Verifier {
-    private static final int REPORTED_MAX = 1000;
     private static final Duration AGAIN = Duration.ofSeconds(5);
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
     private static final String PENDING = "MUSTER-0889 the open workflows have not been verified yet";
@@ -106,7 +106,7 @@ final class Verifier {
     List<WorkflowMismatch> verify() {
         List<WorkflowMismatch> all = new ArrayList<>();
         replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), found -> {
-            if (all.size() < REPORTED_MAX) {
+            if (all.size() < WorkflowEngine.MISMATCHES_MAX) {
                 all.add(found);
             }
         });

@@ -1,9 +1,12 @@
 package io.muster.service.journal;
 
+import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.base.ServiceModule;
+import io.muster.service.flow.EngineChoice;
 import io.muster.service.flow.WorkflowCatalog;
 import io.muster.service.flow.WorkflowClient;
+import io.muster.service.flow.WorkflowEngine;
 import io.muster.service.shard.ShardModule;
 import io.muster.service.shard.ShardPart;
 import io.muster.service.sql.SqlSteps;
@@ -21,10 +24,12 @@ public final class WorkflowModule implements ServiceModule {
     private final ShardModule shards;
     private final SqlSteps sql;
     private final WorkflowCatalog catalog = new WorkflowCatalog();
-    private volatile @Nullable JournalEngine engine;
+    private final EngineChoice choice;
+    private volatile @Nullable WorkflowEngine engine;
 
     /** Creates the module. */
-    public WorkflowModule(ShardModule shards, SqlSteps sql) {
+    public WorkflowModule(MusterConfig config, ShardModule shards, SqlSteps sql) {
+        this.choice = new EngineChoice(config);
         this.shards = shards;
         this.sql = sql;
     }
@@ -37,13 +42,13 @@ public final class WorkflowModule implements ServiceModule {
     @Override
     public void start(MusterNode node) {
         JournalEngine started = new JournalEngine(shards.client(JournalState.PART), catalog, sql);
-        engine = started;
+        engine = choice.open(started, node, catalog, sql);
         started.telemetry().gauges(started::count, started.permits());
         started.verifier().start();
         shards.lead(JournalState.PART, leader -> new JournalWorker(started, leader));
     }
 
-    private JournalEngine engine() {
+    private WorkflowEngine engine() {
         return Objects.requireNonNull(engine, "the workflows have not started");
     }
 
@@ -59,6 +64,6 @@ public final class WorkflowModule implements ServiceModule {
 
     @Override
     public void stop() {
-        engine().verifier().stop();
+        engine().stop();
     }
 }

@@ -10,7 +10,7 @@ public interface ActivityContext {
     /** {@return the number of this attempt, from 1; a repetition after a crash keeps its number} */
     int attempt();
 
-    /** {@return the fencing token of this node's leadership of the execution's shard} */
+    /** {@return the fencing token of this node's leadership of the execution's shard; 0 on Temporal} */
     long token();
 
     /** {@return the key of the execution} */

@@ -28,6 +28,9 @@ final class MachineKeys {
         keys.put("muster.log.fsync", "group");
         keys.put("muster.discovery.dns", "");
         keys.put("muster.discovery.file", "");
+        // A simulated node has no real directory and no real network.
+        keys.put("muster.workflow.engine", "muster");
+        keys.put("muster.temporal.target", "");
         keys.put("muster.data.dir", "/simulated/" + node.name());
         keys.put("muster.autopilot.repair", "false"); // no real files that could be put aside
         keys.put("muster.peers", peers(world.nodes()));

@@ -1,0 +1,42 @@
+package io.muster;
+
+import java.util.List;
+
+/** The part of {@link ConfigKeys} that tells where workflows run and are kept. */
+final class WorkflowKeys {
+    static final List<ConfigKeys.Key> ALL = List.of(
+            new ConfigKeys.Key(
+                    "muster.workflow.engine",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("muster", "temporal"),
+                    ConfigKeys.Default.of("muster"),
+                    "Where new workflow executions start. Existing ones stay where they began."),
+            new ConfigKeys.Key(
+                    "muster.temporal.target",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "`host:port` of a Temporal server. Needs the module `muster-temporal`."),
+            new ConfigKeys.Key(
+                    "muster.temporal.namespace",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.of("default"),
+                    "Temporal namespace of the workflows, which must exist."),
+            new ConfigKeys.Key(
+                    "muster.temporal.task-queue",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("`muster.cluster.name`"),
+                    "Temporal task queue of the workflows and activities."));
+
+    private WorkflowKeys() {}
+}

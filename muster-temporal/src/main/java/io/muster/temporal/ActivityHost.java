@@ -1,0 +1,161 @@
+package io.muster.temporal;
+
+import io.muster.Host;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Waits;
+import io.muster.service.flow.ActivityType;
+import io.muster.service.flow.Attempt;
+import io.muster.service.flow.Fault;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.sql.SqlSteps;
+import io.temporal.activity.Activity;
+import io.temporal.activity.ActivityExecutionContext;
+import io.temporal.activity.DynamicActivity;
+import io.temporal.common.converter.EncodedValues;
+import io.temporal.failure.ApplicationFailure;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Runs one attempt at an activity. A failure of the application's code is a result. The Temporal activity fails only
+ * if there was no attempt, as after a crash, and Temporal then repeats it under the same number.
+ */
+final class ActivityHost implements DynamicActivity {
+    /** The type of a failure that tells what the attempt waits for. */
+    static final String STALLED = "Stalled";
+
+    static final String SQL_SHARD = "temporal";
+    static final String SQL_PREFIX = "t/";
+
+    /** The answer to a heartbeat is the only news of a termination. */
+    static final Duration HEARTBEAT = Duration.ofMillis(400);
+
+    /** How long interrupted code has to return before its attempt fails without it. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private final Host host;
+    private final WorkflowCatalog catalog;
+    private final SqlSteps sql;
+
+    ActivityHost(Host host, WorkflowCatalog catalog, SqlSteps sql) {
+        this.host = host;
+        this.catalog = catalog;
+        this.sql = sql;
+    }
+
+    /** Returns the workflow id in the key of a row of {@code muster_effect}. */
+    static String workflowId(String row) {
+        return row.substring(row.indexOf('/', SQL_PREFIX.length()) + 1);
+    }
+
+    @Override
+    public Object execute(EncodedValues arguments) {
+        ActivityExecutionContext context = Activity.getExecutionContext();
+        String name = context.getInfo().getActivityType();
+        ActivityType type = catalog.activity(name);
+        if (type == null) {
+            throw ApplicationFailure.newFailure("a node that has the activity '" + name + "'", STALLED);
+        }
+        Stored.Call call = Stored.decode(Stored.Call.class, arguments.get(0, byte[].class));
+        String row = SQL_PREFIX + call.stepKey() + "#" + call.attempt() + "/"
+                + context.getInfo().getWorkflowId();
+        CompletableFuture<SqlSteps.Result> done = new CompletableFuture<>();
+        Thread code = host.start("muster-activity", () -> {
+            try {
+                done.complete(type.options().sql() ? withSql(type, call, row) : plain(type, call));
+            } catch (RuntimeException | Error e) {
+                // An SQL step may have committed, and only its repetition can tell.
+                done.complete(
+                        type.options().sql() ? new SqlSteps.Stalled(Fault.of(e).text()) : new SqlSteps.Failed(e));
+            }
+        });
+        try {
+            return switch (supervise(type, context, code, done)) {
+                case SqlSteps.Committed committed -> committed.result().array();
+                case SqlSteps.Failed failed ->
+                    failure(type, call, failed.cause()).array();
+                case SqlSteps.Stalled stalled ->
+                    throw ApplicationFailure.newFailure(
+                            "the database, for activity '" + name + "': " + stalled.reason(), STALLED);
+                case SqlSteps.Fenced fenced -> throw new IllegalStateException("a step without a token was fenced");
+            };
+        } catch (InterruptedException e) {
+            throw ApplicationFailure.newFailure("another node, for activity '" + name + "'", STALLED);
+        } finally {
+            if (!done.isDone()) {
+                code.interrupt();
+            }
+        }
+    }
+
+    private SqlSteps.Result supervise(
+            ActivityType type, ActivityExecutionContext context, Thread code, CompletableFuture<SqlSteps.Result> done)
+            throws InterruptedException {
+        Duration timeout = type.options().timeout();
+        // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
+        if (beatUntil(done, context, type.options().sql() ? TemporalSteps.longestAttempt(type) : timeout)) {
+            return Waits.result(done);
+        }
+        if (type.options().sql()) {
+            return new SqlSteps.Stalled("it did not answer");
+        }
+        code.interrupt();
+        return beatUntil(done, context, GRACE) && Waits.result(done) instanceof SqlSteps.Committed committed
+                ? committed
+                : new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
+    }
+
+    private boolean beatUntil(CompletableFuture<?> done, ActivityExecutionContext context, Duration limit)
+            throws InterruptedException {
+        long deadline = Waits.deadline(host, limit);
+        while (!Waits.done(host, done, Waits.min(HEARTBEAT.dividedBy(2), Waits.left(host, deadline)))) {
+            if (!Waits.left(host, deadline).isPositive()) {
+                return false;
+            }
+            context.heartbeat(null);
+        }
+        return true;
+    }
+
+    private static Attempt attempt(Stored.Call call) {
+        return new Attempt(call.stepKey(), call.attempt(), 0, call.workflowKey(), null);
+    }
+
+    private static SqlSteps.Result plain(ActivityType type, Stored.Call call) {
+        try {
+            return new SqlSteps.Committed(success(type.attempt(call.arguments(), attempt(call))));
+        } catch (Exception e) {
+            return new SqlSteps.Failed(e);
+        }
+    }
+
+    /**
+     * There is no fence, so a node that Temporal has given up may still run this attempt. Each attempt therefore has a
+     * row, which a failure takes too: the first outcome stands, and a later one cannot commit.
+     */
+    private SqlSteps.Result withSql(ActivityType type, Stored.Call call, String row) {
+        SqlSteps.Step step = new SqlSteps.Step(SQL_SHARD, 0, row, type.options().timeout());
+        SqlSteps.Result result = sql.run(
+                step,
+                connection ->
+                        success(type.attempt(call.arguments(), attempt(call).with(connection))));
+        if (result instanceof SqlSteps.Failed failed) {
+            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, GRACE);
+            result = sql.run(seal, connection -> failure(type, call, failed.cause()));
+        }
+        return result instanceof SqlSteps.Failed unsealed
+                ? new SqlSteps.Stalled(Fault.of(unsealed.cause()).text())
+                : result;
+    }
+
+    private static Bytes success(Bytes value) {
+        return Bytes.of(Stored.encode(Stored.Outcome.of(value)));
+    }
+
+    private static Bytes failure(ActivityType type, Stored.Call call, Throwable cause) {
+        long retryAfter =
+                type.retryAfter(call.used(), cause).map(Duration::toMillis).orElse(-1L);
+        return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, Fault.of(cause), retryAfter)));
+    }
+}

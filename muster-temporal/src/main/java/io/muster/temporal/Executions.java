@@ -1,0 +1,241 @@
+package io.muster.temporal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
+import io.muster.ServiceException;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Names;
+import io.muster.service.flow.Fault;
+import io.muster.service.flow.Pages;
+import io.muster.service.flow.WorkflowEngine.Snapshot;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import io.temporal.api.common.v1.Payload;
+import io.temporal.api.common.v1.WorkflowExecution;
+import io.temporal.api.enums.v1.HistoryEventFilterType;
+import io.temporal.api.enums.v1.WorkflowExecutionStatus;
+import io.temporal.api.enums.v1.WorkflowTaskFailedCause;
+import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.api.workflow.v1.WorkflowExecutionInfo;
+import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionRequest;
+import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
+import io.temporal.api.workflowservice.v1.GetWorkflowExecutionHistoryRequest;
+import io.temporal.api.workflowservice.v1.GetWorkflowExecutionHistoryReverseRequest;
+import io.temporal.api.workflowservice.v1.ListWorkflowExecutionsRequest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Reads executions from Temporal. It needs no worker and runs no workflow code. */
+final class Executions {
+    private static final int LISTED_MAX = 100_000;
+    private static final int PAGE = 1000;
+
+    /** The server ends a task for these reasons although the code is correct. */
+    private static final Set<WorkflowTaskFailedCause> HARMLESS = Set.of(
+            WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_UNHANDLED_COMMAND,
+            WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_RESET_STICKY_TASK_QUEUE,
+            WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_FORCE_CLOSE_COMMAND,
+            WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_FAILOVER_CLOSE_COMMAND,
+            WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_RESET_WORKFLOW);
+
+    private final Server server;
+
+    /** The latest run of an execution. */
+    record Found(WorkflowExecution run, Stored.Origin origin, Snapshot snapshot) {
+        WorkflowState state() {
+            return snapshot.info().state();
+        }
+    }
+
+    private record Condition(WorkflowState state, String waitingFor, String failure, Bytes result) {
+        Condition(WorkflowState state, String failure) {
+            this(state, "", Names.shown(failure, 2 * Fault.TEXT_MAX), Bytes.EMPTY);
+        }
+    }
+
+    Executions(Server server) {
+        this.server = server;
+    }
+
+    static WorkflowExecution latest(String id) {
+        return WorkflowExecution.newBuilder().setWorkflowId(id).build();
+    }
+
+    /** Returns an execution, or empty if there is none or it is not one of Muster's. */
+    Optional<Found> find(String id) {
+        var request = DescribeWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setExecution(latest(id))
+                .build();
+        return server.read(stub -> stub.describeWorkflowExecution(request))
+                .filter(found -> found.getWorkflowExecutionInfo().getMemo().containsFields(Stored.PROGRESS))
+                .map(this::describe);
+    }
+
+    private Found describe(DescribeWorkflowExecutionResponse response) {
+        WorkflowExecutionInfo raw = response.getWorkflowExecutionInfo();
+        Payload memo = raw.getMemo().getFieldsOrThrow(Stored.PROGRESS);
+        Stored.Progress progress = Stored.decode(Stored.Progress.class, memo);
+        Stored.Origin origin = progress.origin();
+        boolean open = raw.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_RUNNING
+                || raw.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW;
+        Condition now = open ? open(response, progress) : closed(raw, progress);
+        Pages.Position name = Stored.position(raw.getExecution().getWorkflowId());
+        long begun = Timestamps.toMillis(raw.getStartTime());
+        WorkflowInfo info = new WorkflowInfo(
+                name.type(),
+                name.key(),
+                origin.runId(),
+                now.state(),
+                origin.version(),
+                progress.status(),
+                now.waitingFor(),
+                now.failure(),
+                progress.cancelRequested() || response.getWorkflowExtendedInfo().getCancelRequested(),
+                progress.steps(),
+                Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
+                Instant.ofEpochMilli(
+                        open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
+        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result()));
+    }
+
+    private Condition open(DescribeWorkflowExecutionResponse response, Stored.Progress progress) {
+        Optional<String> halt = response.getPendingWorkflowTask().getAttempt() > 1
+                ? taskFailure(response.getWorkflowExecutionInfo().getExecution())
+                : Optional.empty();
+        if (halt.isPresent()) {
+            String text = halt.get();
+            return text.startsWith(Halt.STALLED)
+                    ? new Condition(WorkflowState.RUNNING, text.substring(Halt.STALLED.length()), "", Bytes.EMPTY)
+                    : new Condition(
+                            WorkflowState.PARKED,
+                            text.startsWith(Halt.PARKED) ? text.substring(Halt.PARKED.length()) : text);
+        }
+        String waitingFor = response.getPendingActivitiesList().stream()
+                .map(activity -> activity.getLastFailure())
+                .filter(failure -> failure.getApplicationFailureInfo().getType().equals(ActivityHost.STALLED))
+                .map(Halt::message)
+                .findFirst()
+                .orElse(progress.waitingFor());
+        return new Condition(progress.state(), waitingFor, progress.failure(), Bytes.EMPTY);
+    }
+
+    /** Returns why the workflow task fails, unless one has completed since. */
+    private Optional<String> taskFailure(WorkflowExecution run) {
+        var request = GetWorkflowExecutionHistoryReverseRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setExecution(run)
+                .setMaximumPageSize(PAGE / 10)
+                .build();
+        return server.read(stub -> stub.getWorkflowExecutionHistoryReverse(request)).stream()
+                .flatMap(page -> page.getHistory().getEventsList().stream())
+                .takeWhile(event -> !event.hasWorkflowTaskCompletedEventAttributes())
+                .filter(HistoryEvent::hasWorkflowTaskFailedEventAttributes)
+                .map(HistoryEvent::getWorkflowTaskFailedEventAttributes)
+                .filter(failed -> !HARMLESS.contains(failed.getCause()))
+                .map(failed -> Halt.message(failed.getFailure()))
+                .findFirst();
+    }
+
+    private Condition closed(WorkflowExecutionInfo raw, Stored.Progress progress) {
+        if (progress.state().closed() && progress.state() != WorkflowState.COMPLETED) {
+            return new Condition(progress.state(), progress.failure());
+        }
+        HistoryEvent end = server.read(stub -> stub.getWorkflowExecutionHistory(closeEvent(raw.getExecution(), false)))
+                .flatMap(page -> page.getHistory().getEventsList().stream().findFirst())
+                .orElse(HistoryEvent.getDefaultInstance());
+        if (end.hasWorkflowExecutionCompletedEventAttributes()) {
+            Payload result = end.getWorkflowExecutionCompletedEventAttributes()
+                    .getResult()
+                    .getPayloads(0);
+            return new Condition(
+                    WorkflowState.COMPLETED,
+                    "",
+                    "",
+                    Stored.decode(Stored.Outcome.class, result).value());
+        }
+        return end.hasWorkflowExecutionTerminatedEventAttributes()
+                ? new Condition(
+                        WorkflowState.TERMINATED,
+                        end.getWorkflowExecutionTerminatedEventAttributes().getReason())
+                : new Condition(WorkflowState.FAILED, "Temporal has ended it as " + raw.getStatus());
+    }
+
+    GetWorkflowExecutionHistoryRequest closeEvent(WorkflowExecution run, boolean wait) {
+        return GetWorkflowExecutionHistoryRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setExecution(run)
+                .setWaitNewEvent(wait)
+                .setHistoryEventFilterType(HistoryEventFilterType.HISTORY_EVENT_FILTER_TYPE_CLOSE_EVENT)
+                .build();
+    }
+
+    /** Returns the events of a run, which Temporal bounds. */
+    List<HistoryEvent> events(WorkflowExecution run) {
+        List<HistoryEvent> events = new ArrayList<>();
+        var request = GetWorkflowExecutionHistoryRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setExecution(run);
+        do {
+            var page = server.read(stub -> stub.getWorkflowExecutionHistory(request.build()));
+            page.ifPresent(found -> events.addAll(found.getHistory().getEventsList()));
+            request.setNextPageToken(page.map(found -> found.getNextPageToken()).orElse(ByteString.EMPTY));
+        } while (!request.getNextPageToken().isEmpty());
+        return events;
+    }
+
+    /** Returns the executions that may match a query, ignoring its cursor. Temporal cannot sort them by id. */
+    NavigableSet<Pages.Position> candidates(WorkflowQuery query) {
+        NavigableSet<Pages.Position> found = new TreeSet<>();
+        var request = ListWorkflowExecutionsRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setPageSize(PAGE)
+                .setQuery(filter(query));
+        int seen = 0;
+        do {
+            var page = server.read(stub -> stub.listWorkflowExecutions(request.build()))
+                    .orElseThrow();
+            for (WorkflowExecutionInfo info : page.getExecutionsList()) {
+                Pages.Position name = Stored.position(info.getExecution().getWorkflowId());
+                if ((query.type() == null || name.type().equals(query.type()))
+                        && name.key().startsWith(query.keyPrefix())) {
+                    found.add(name);
+                }
+            }
+            seen += page.getExecutionsCount();
+            if (seen > LISTED_MAX) {
+                throw new ServiceException(
+                        "MUSTER-0891",
+                        ServiceException.Reason.INVALID,
+                        "Temporal has more than " + LISTED_MAX + " matching executions: give a type with a key prefix"
+                                + " or a state, or use Temporal's own tools");
+            }
+            request.setNextPageToken(page.getNextPageToken());
+        } while (!request.getNextPageToken().isEmpty());
+        return found;
+    }
+
+    private String filter(WorkflowQuery query) {
+        WorkflowState state = query.state();
+        String status = state == null
+                ? "!= 'ContinuedAsNew'"
+                : switch (state) {
+                    case RUNNING, WAITING, PARKED -> "= 'Running'";
+                    case COMPLETED -> "= 'Completed'";
+                    case TERMINATED -> "= 'Terminated'";
+                    case FAILED, CANCELLED -> "IN ('Failed', 'Canceled', 'TimedOut')";
+                };
+        String type = query.type();
+        // Only a part that needs no quoting goes into the query. The caller compares the whole prefix.
+        String prefix =
+                type == null ? "" : Stored.id(type, query.keyPrefix()).replaceFirst("(?s)[^\\p{Alnum}/.:$-].*", "");
+        return "TaskQueue = '" + server.taskQueue().replace("\\", "\\\\").replace("'", "\\'") + "' AND ExecutionStatus "
+                + status + (prefix.isEmpty() ? "" : " AND WorkflowId STARTS_WITH '" + prefix + "'");
+    }
+}

@@ -1,0 +1,71 @@
+package io.muster.temporal;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Driver;
+import io.temporal.common.converter.DataConverterException;
+import io.temporal.common.converter.EncodedValues;
+import io.temporal.workflow.DynamicSignalHandler;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The unread signals of a run. Temporal runs one thread of a workflow at a time, so it needs no lock. */
+final class Mailbox implements DynamicSignalHandler {
+    private static final int KEYS_KEPT = 10_000;
+
+    private final List<Stored.Signal> unread;
+    private final LinkedHashSet<String> keys;
+    private int resumptions;
+
+    Mailbox(Stored.Start start) {
+        unread = new ArrayList<>(start.unread());
+        keys = new LinkedHashSet<>(start.signalKeys());
+    }
+
+    @Override
+    public void handle(String name, EncodedValues arguments) {
+        if (name.equals(Stored.RESUME)) {
+            resumptions++;
+        } else if (name.equals(Stored.SIGNAL) && arguments.getSize() == 1) {
+            try {
+                add(Stored.decode(Stored.Signal.class, arguments.get(0, byte[].class)));
+            } catch (MalformedValueException | DataConverterException e) {
+                Driver.LOG.log(Level.WARNING, "a signal that Muster did not send is ignored", e);
+            }
+        }
+    }
+
+    private void add(Stored.Signal signal) {
+        if (signal.key().isEmpty() || keys.add(signal.key())) {
+            unread.add(signal);
+        }
+        if (keys.size() > KEYS_KEPT) {
+            keys.removeFirst();
+        }
+    }
+
+    int resumptions() {
+        return resumptions;
+    }
+
+    boolean has(String name) {
+        return unread.stream().anyMatch(signal -> signal.name().equals(name));
+    }
+
+    @Nullable
+    Bytes take(String name) {
+        for (int i = 0; i < unread.size(); i++) {
+            if (unread.get(i).name().equals(name)) {
+                return unread.remove(i).value();
+            }
+        }
+        return null;
+    }
+
+    Stored.Start passOn(Stored.Origin next, Bytes input, boolean cancelRequested) {
+        return new Stored.Start(next, input, List.copyOf(unread), List.copyOf(keys), cancelRequested);
+    }
+}

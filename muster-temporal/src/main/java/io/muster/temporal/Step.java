@@ -1,0 +1,122 @@
+package io.muster.temporal;
+
+import io.muster.service.base.Bytes;
+import io.muster.service.flow.ActivityType;
+import io.muster.service.flow.Fault;
+import io.muster.service.flow.Steps;
+import io.muster.service.workflow.HistoryEntry;
+import io.temporal.workflow.CancellationScope;
+import io.temporal.workflow.Promise;
+import io.temporal.workflow.Workflow;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One slot of a run, in memory. A replay of Temporal's history builds it again. */
+final class Step {
+    final int slot;
+    final HistoryEntry.Kind kind;
+    final String name;
+
+    HistoryEntry.Outcome outcome = HistoryEntry.Outcome.PENDING;
+    Bytes value = Bytes.EMPTY;
+
+    @Nullable
+    Fault fault;
+
+    Instant time = now();
+
+    /** The code and the arguments of an activity. */
+    @Nullable
+    ActivityType activity;
+
+    Bytes arguments = Bytes.EMPTY;
+    int attempts;
+
+    /** The attempts before the latest resumption, which do not count against the retries. */
+    int forgiven;
+
+    /** Whether an attempt may be running, so that the step must not be cancelled. */
+    boolean attempting;
+
+    /** The steps that an {@code ANY} waits for. */
+    List<Step> members = List.of();
+
+    private @Nullable Promise<Stored.Outcome> pending;
+    private @Nullable CancellationScope scope;
+    private String until = "";
+
+    Step(int slot, HistoryEntry.Kind kind, String name) {
+        this.slot = slot;
+        this.kind = kind;
+        this.name = name;
+    }
+
+    static Instant now() {
+        return Instant.ofEpochMilli(Workflow.currentTimeMillis());
+    }
+
+    boolean done() {
+        return outcome != HistoryEntry.Outcome.PENDING && outcome != HistoryEntry.Outcome.RETRYING;
+    }
+
+    boolean inBackOff() {
+        return outcome == HistoryEntry.Outcome.RETRYING && !attempting;
+    }
+
+    /** Asks Temporal for something, in a scope that only {@link #withdraw} cancels. */
+    void request(Supplier<Promise<Stored.Outcome>> command) {
+        until = "";
+        CancellationScope own = Workflow.newDetachedCancellationScope(() -> pending = command.get());
+        scope = own;
+        own.run();
+    }
+
+    void requestTimer(Duration duration) {
+        request(() -> Workflow.newTimer(duration.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS))
+                .handle((none, cancelled) -> Stored.Outcome.of(Bytes.EMPTY)));
+        until = " until " + now().plus(duration);
+    }
+
+    /** Cancels the timer or the child that has not ended. */
+    void withdraw() {
+        if (scope != null && pending != null && !pending.isCompleted()) {
+            scope.cancel();
+            scope = null;
+        }
+    }
+
+    boolean answered() {
+        return pending != null && pending.isCompleted();
+    }
+
+    /** Returns Temporal's answer to the latest request, once, or null. */
+    Stored.@Nullable Outcome takeAnswer() {
+        Promise<Stored.Outcome> answer = pending;
+        if (answer == null || !answer.isCompleted()) {
+            return null;
+        }
+        pending = null;
+        return answer.get();
+    }
+
+    Steps.Result result() {
+        return new Steps.Result(outcome, value, fault, attempts, time);
+    }
+
+    HistoryEntry entry() {
+        return new HistoryEntry(slot, kind, name, outcome, attempts, fault == null ? "" : fault.text(), time);
+    }
+
+    /** Describes a wait for this step. */
+    String describe() {
+        return (inBackOff() ? "a retry of " : "")
+                + kind.name().toLowerCase(Locale.ROOT)
+                + (name.isEmpty() ? "" : " '" + name + "'")
+                + until;
+    }
+}

@@ -1,0 +1,237 @@
+package io.muster.temporal;
+
+import io.grpc.StatusRuntimeException;
+import io.muster.Host;
+import io.muster.IdempotencyConflictException;
+import io.muster.service.base.Bytes;
+import io.muster.service.base.Driver;
+import io.muster.service.base.Waits;
+import io.muster.service.flow.Pages;
+import io.muster.service.flow.Payloads;
+import io.muster.service.flow.Refusals;
+import io.muster.service.flow.WorkflowEngine;
+import io.muster.service.flow.WorkflowType;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowMismatch;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import io.temporal.api.common.v1.Memo;
+import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
+import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.api.taskqueue.v1.TaskQueue;
+import io.temporal.api.workflowservice.v1.RequestCancelWorkflowExecutionRequest;
+import io.temporal.api.workflowservice.v1.SignalWorkflowExecutionRequest;
+import io.temporal.api.workflowservice.v1.StartWorkflowExecutionRequest;
+import io.temporal.api.workflowservice.v1.TerminateWorkflowExecutionRequest;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Temporal as callers see it. The id of an execution there is {@code type/key}. */
+final class TemporalEngine implements WorkflowEngine {
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
+    private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
+
+    private final Host host;
+    private final Server server;
+    private final Executions executions;
+    private final Workers workers;
+
+    TemporalEngine(Host host, Server server, Executions executions, Workers workers) {
+        this.host = host;
+        this.server = server;
+        this.executions = executions;
+        this.workers = workers;
+    }
+
+    private Executions.Found require(String type, String key) {
+        return executions.find(Stored.id(type, key)).orElseThrow(() -> Refusals.unknown(type, key));
+    }
+
+    private Executions.Found requireOpen(String type, String key) {
+        Executions.Found found = require(type, key);
+        if (found.state().closed()) {
+            throw Refusals.closed(type, key);
+        }
+        return found;
+    }
+
+    @Override
+    public String start(WorkflowType type, String key, Bytes input) {
+        String id = Stored.id(type.name(), key);
+        Bytes hash = Bytes.of(Payloads.sha256(input.array()));
+        var origin = new Stored.Origin(
+                UUID.randomUUID().toString(), 0, type.options().version(), hash, 0);
+        var request = StartWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setRequestId(origin.runId())
+                .setWorkflowId(id)
+                .setWorkflowType(
+                        io.temporal.api.common.v1.WorkflowType.newBuilder().setName(type.name()))
+                .setTaskQueue(TaskQueue.newBuilder().setName(server.taskQueue()))
+                .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE)
+                .setInput(Stored.payloads(new Stored.Start(origin, input)))
+                .setMemo(Memo.newBuilder().putFields(Stored.PROGRESS, Stored.payload(new Stored.Progress(origin))))
+                .build();
+        if (server.write(stub -> stub.startWorkflowExecution(request)).isPresent()) {
+            return origin.runId();
+        }
+        return executions
+                .find(id)
+                .map(Executions.Found::origin)
+                .filter(existing -> existing.inputHash().equals(hash))
+                .orElseThrow(() -> Refusals.conflict(type.name(), key))
+                .runId();
+    }
+
+    @Override
+    public Optional<Snapshot> find(String type, String key) {
+        return executions.find(Stored.id(type, key)).map(Executions.Found::snapshot);
+    }
+
+    @Override
+    public Snapshot await(String type, String key, Duration limit) throws InterruptedException {
+        long deadline = Waits.deadline(host, limit);
+        while (true) {
+            Executions.Found found = require(type, key);
+            Duration left = Waits.left(host, deadline);
+            if (found.state().closed() || !left.isPositive()) {
+                return found.snapshot();
+            }
+            boolean ended = false;
+            try {
+                ended = server.stub(Waits.min(left, LONGEST_POLL))
+                                .getWorkflowExecutionHistory(executions.closeEvent(found.run(), true))
+                                .getHistory()
+                                .getEventsCount()
+                        > 0;
+            } catch (StatusRuntimeException e) {
+                // The next read reports a server that has gone.
+                Driver.LOG.log(Level.TRACE, () -> "a wait for Temporal ended with " + e.getMessage());
+            }
+            host.sleep(ended ? Duration.ZERO : Waits.min(BETWEEN_POLLS, Waits.left(host, deadline)));
+        }
+    }
+
+    @Override
+    public List<HistoryEntry> history(String type, String key) {
+        Map<Integer, HistoryEntry> steps = new TreeMap<>();
+        for (HistoryEvent event : executions.events(require(type, key).run())) {
+            Memo memo = event.getWorkflowPropertiesModifiedEventAttributes().getUpsertedMemo();
+            if (memo.containsFields(Stored.CHANGES)) {
+                Stored.decode(Stored.Changes.class, memo.getFieldsOrThrow(Stored.CHANGES))
+                        .steps()
+                        .forEach(step -> steps.put(step.slot(), step));
+            }
+        }
+        return List.copyOf(steps.values());
+    }
+
+    @Override
+    public void signal(String type, String key, String name, Bytes value, @Nullable String idempotencyKey) {
+        String hash = idempotencyKey == null
+                ? ""
+                : HexFormat.of().formatHex(Payloads.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        Stored.Signal signal = new Stored.Signal(name, value, hash);
+        if (!require(type, key).state().closed()
+                && send(request(type, key, Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
+            return;
+        }
+        if (idempotencyKey == null) {
+            throw Refusals.closed(type, key);
+        }
+        // The signal itself may have ended the execution, and its sender may not have had the answer.
+        Stored.Signal first = executions.events(require(type, key).run()).stream()
+                .map(HistoryEvent::getWorkflowExecutionSignaledEventAttributes)
+                .filter(event -> event.getSignalName().equals(Stored.SIGNAL))
+                .map(event ->
+                        Stored.decode(Stored.Signal.class, event.getInput().getPayloads(0)))
+                .filter(earlier -> earlier.key().equals(hash))
+                .findFirst()
+                .orElseThrow(() -> Refusals.closed(type, key));
+        if (!first.equals(signal)) {
+            throw new IdempotencyConflictException(idempotencyKey, null);
+        }
+    }
+
+    private SignalWorkflowExecutionRequest.Builder request(String type, String key, String signal) {
+        return SignalWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .setSignalName(signal);
+    }
+
+    private boolean send(SignalWorkflowExecutionRequest.Builder request) {
+        return server.write(stub -> stub.signalWorkflowExecution(request.build()))
+                .isPresent();
+    }
+
+    @Override
+    public void cancel(String type, String key) {
+        requireOpen(type, key);
+        var request = RequestCancelWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .build();
+        if (server.write(stub -> stub.requestCancelWorkflowExecution(request)).isEmpty()) {
+            throw Refusals.closed(type, key);
+        }
+    }
+
+    @Override
+    public void terminate(String type, String key, String reason) {
+        requireOpen(type, key);
+        var request = TerminateWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .setReason(reason)
+                .build();
+        if (server.write(stub -> stub.terminateWorkflowExecution(request)).isEmpty()) {
+            throw Refusals.closed(type, key);
+        }
+    }
+
+    @Override
+    public void resume(String type, String key) {
+        if (requireOpen(type, key).state() == WorkflowState.PARKED) {
+            send(request(type, key, Stored.RESUME));
+        }
+    }
+
+    @Override
+    public WorkflowPage list(WorkflowQuery query) {
+        Pages.Position after = Pages.after(query.cursor());
+        Stream<WorkflowInfo> matches = executions.candidates(query).tailSet(after, false).stream()
+                .flatMap(name -> find(name.type(), name.key()).stream())
+                .map(Snapshot::info)
+                .filter(info -> query.state() == null || info.state() == query.state())
+                .limit(query.limit() + 1L);
+        return Pages.first(matches, query.limit(), false);
+    }
+
+    @Override
+    public List<WorkflowMismatch> verify() {
+        return workers.verify(true);
+    }
+
+    @Override
+    public Optional<String> unready() {
+        return workers.unready();
+    }
+
+    @Override
+    public void stop() {
+        workers.stop();
+        server.close();
+    }
+}

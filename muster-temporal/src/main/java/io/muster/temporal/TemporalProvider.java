@@ -1,0 +1,27 @@
+package io.muster.temporal;
+
+import io.muster.MusterNode;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.flow.WorkflowEngine;
+import io.muster.service.flow.WorkflowEngineProvider;
+import io.muster.service.sql.SqlSteps;
+
+/** Provides the engine for {@code muster.workflow.engine=temporal}. */
+public final class TemporalProvider implements WorkflowEngineProvider {
+    /** Called by {@link java.util.ServiceLoader}. */
+    public TemporalProvider() {}
+
+    @Override
+    public String name() {
+        return "temporal";
+    }
+
+    @Override
+    public WorkflowEngine open(MusterNode node, WorkflowCatalog catalog, SqlSteps sql) {
+        Server server = new Server(node);
+        Executions executions = new Executions(server);
+        Workers workers = new Workers(node, server, executions, catalog, sql);
+        workers.start();
+        return new TemporalEngine(node.host(), server, executions, workers);
+    }
+}

@@ -1,0 +1,240 @@
+package io.muster.temporal;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.service.base.Driver;
+import io.muster.service.base.Names;
+import io.muster.service.base.Waits;
+import io.muster.service.flow.Fault;
+import io.muster.service.flow.Pages;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.flow.WorkflowEngine;
+import io.muster.service.sql.SqlSteps;
+import io.muster.service.workflow.WorkflowMismatch;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import io.temporal.api.history.v1.History;
+import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
+import io.temporal.common.WorkflowExecutionHistory;
+import io.temporal.worker.Worker;
+import io.temporal.worker.WorkerFactory;
+import io.temporal.worker.WorkerOptions;
+import io.temporal.workflow.DynamicWorkflow;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs this node's workflow and activity code for Temporal, once the code is registered and the server answers. */
+final class Workers {
+    private static final Duration FIRST_LOOK = Duration.ofMillis(100);
+    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final int GRACE_SECONDS = 2;
+    private static final int ACTIVITIES_MAX = 256;
+    private static final int REPORTS_KEPT = 10_000;
+
+    /** The first replay creates the application's beans. This is just below the timeout of a workflow task. */
+    private static final int DEADLOCK_MILLIS = 8000;
+
+    private final MusterNode node;
+    private final Server server;
+    private final Executions executions;
+    private final WorkflowCatalog catalog;
+    private final SqlSteps sql;
+    private final Driver driver;
+    private final ClassLoader application = Thread.currentThread().getContextClassLoader();
+    private final LinkedHashSet<WorkflowParked> reported = new LinkedHashSet<>();
+    private volatile @Nullable String unready;
+    private volatile @Nullable WorkerFactory factory;
+    private boolean stopped;
+    private long notBefore;
+    private String warned = "";
+
+    Workers(MusterNode node, Server server, Executions executions, WorkflowCatalog catalog, SqlSteps sql) {
+        this.node = node;
+        this.server = server;
+        this.executions = executions;
+        this.catalog = catalog;
+        this.sql = sql;
+        this.driver = new Driver(node.host(), "muster-temporal");
+        this.notBefore = node.host().nanoTime();
+        if (node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"))) {
+            unready = "MUSTER-0889 the open workflows on Temporal have not been verified yet";
+        }
+    }
+
+    void start() {
+        driver.start(this::step);
+    }
+
+    Optional<String> unready() {
+        return catalog.names().isEmpty() ? Optional.empty() : Optional.ofNullable(unready);
+    }
+
+    private Duration step() {
+        if (factory != null) {
+            sql.sweep(ActivityHost.SQL_SHARD, ActivityHost.SQL_PREFIX, this::open);
+            return Driver.IDLE;
+        }
+        if (catalog.held()
+                || catalog.names().isEmpty()
+                || Waits.left(node.host(), notBefore).isPositive()) {
+            return FIRST_LOOK;
+        }
+        try {
+            server.read(stub -> stub.describeNamespace(DescribeNamespaceRequest.newBuilder()
+                    .setNamespace(server.namespace())
+                    .build()));
+            unready = unready == null ? null : mismatch();
+            if (unready == null) {
+                poll();
+            }
+            warn(unready);
+        } catch (ServiceException e) {
+            warn(e.getMessage());
+        }
+        notBefore = Waits.deadline(node.host(), AGAIN);
+        return Driver.IDLE;
+    }
+
+    private void warn(@Nullable String text) {
+        if (text != null && !text.equals(warned)) {
+            warned = text;
+            Driver.LOG.log(Level.WARNING, text + ". This node runs no workflows for Temporal until then");
+        }
+    }
+
+    private boolean open(String row) {
+        try {
+            return executions
+                    .find(ActivityHost.workflowId(row))
+                    .filter(found -> !found.state().closed())
+                    .isPresent();
+        } catch (ServiceException unknown) {
+            return true;
+        }
+    }
+
+    private void poll() {
+        WorkerFactory made = WorkerFactory.newInstance(server.client());
+        worker(made, this::parked).registerActivitiesImplementations(new ActivityHost(node.host(), catalog, sql));
+        boolean kept = false;
+        try {
+            made.start();
+            synchronized (this) {
+                kept = !stopped;
+                factory = kept ? made : null;
+            }
+        } finally {
+            if (!kept) {
+                made.shutdownNow();
+            }
+        }
+    }
+
+    private Worker worker(WorkerFactory owner, WorkflowRun.Listener listener) {
+        Worker worker = owner.newWorker(
+                server.taskQueue(),
+                WorkerOptions.newBuilder()
+                        .setMaxConcurrentActivityExecutionSize(ACTIVITIES_MAX)
+                        .setMaxHeartbeatThrottleInterval(ActivityHost.HEARTBEAT)
+                        .setDefaultDeadlockDetectionTimeout(DEADLOCK_MILLIS)
+                        .build());
+        worker.registerWorkflowImplementationFactory(
+                DynamicWorkflow.class, () -> new WorkflowRun(catalog, node.id(), application, listener));
+        return worker;
+    }
+
+    /** Temporal repeats the task of a parked run, so most reports are repetitions. */
+    private void parked(WorkflowParked event, @Nullable Throwable cause) {
+        synchronized (reported) {
+            if (!reported.add(event)) {
+                return;
+            }
+            if (reported.size() > REPORTS_KEPT) {
+                reported.removeFirst();
+            }
+        }
+        node.host().start("muster-workflow", () -> catalog.parked(event, cause));
+    }
+
+    private @Nullable String mismatch() {
+        // An execution that is parked already must not stop the update that fixes another one.
+        return verify(false).stream()
+                .findFirst()
+                .map(first -> "MUSTER-0889 this node cannot replay workflow " + Stored.id(first.type(), first.key())
+                        + ": " + first.difference() + ". Deploy code that matches, or terminate the execution")
+                .orElse(null);
+    }
+
+    /** Replays the open executions in a worker that never polls. */
+    List<WorkflowMismatch> verify(boolean alsoParked) {
+        List<WorkflowMismatch> all = new ArrayList<>();
+        WorkerFactory dry = WorkerFactory.newInstance(server.client());
+        try {
+            Worker worker = worker(dry, (event, cause) -> {});
+            for (Pages.Position name : executions.candidates(WorkflowQuery.ALL.withState(WorkflowState.RUNNING))) {
+                executions
+                        .find(Stored.id(name.type(), name.key()))
+                        .filter(found ->
+                                !found.state().closed() && (alsoParked || found.state() != WorkflowState.PARKED))
+                        .ifPresent(found -> difference(worker, name.type(), found)
+                                .ifPresent(text ->
+                                        all.add(new WorkflowMismatch(name.type(), name.key(), found.state(), text))));
+                if (all.size() == WorkflowEngine.MISMATCHES_MAX) {
+                    break;
+                }
+            }
+        } finally {
+            dry.shutdownNow();
+        }
+        return all;
+    }
+
+    private Optional<String> difference(Worker worker, String name, Executions.Found found) {
+        var type = catalog.workflow(name);
+        if (type == null) {
+            return Optional.of("this node has no workflow named '" + name + "'");
+        }
+        History history = History.newBuilder()
+                .addAllEvents(executions.events(found.run()))
+                .build();
+        if (type.options().version() < found.origin().version()
+                || history.getEventsList().stream()
+                        .noneMatch(event -> event.hasWorkflowTaskCompletedEventAttributes())) {
+            return Optional.empty();
+        }
+        try {
+            worker.replayWorkflowExecution(
+                    new WorkflowExecutionHistory(history, found.run().getWorkflowId()));
+            return Optional.empty();
+        } catch (Exception e) {
+            // The SDK's message ends with a stack trace, whose last cause is the difference.
+            String text = String.valueOf(e.getMessage());
+            String cause = text.replaceFirst("(?s).*(Caused by: |error=)([\\w.$]+: )?", "");
+            return Optional.of(Names.shown(cause.lines().findFirst().orElse(text), Fault.TEXT_MAX));
+        }
+    }
+
+    /** Gives running activities a moment. Temporal repeats the others on another node. */
+    void stop() {
+        WorkerFactory running;
+        synchronized (this) {
+            stopped = true;
+            running = factory;
+        }
+        driver.stop();
+        if (running != null) {
+            running.shutdown();
+            running.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
+            running.shutdownNow();
+            running.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.muster.temporal;
+
+import io.muster.service.base.Bytes;
+import io.muster.service.flow.Ending;
+import io.muster.service.flow.WorkflowCatalog;
+import io.muster.service.flow.WorkflowType;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.WorkflowState;
+import io.temporal.common.converter.EncodedValues;
+import io.temporal.failure.ApplicationFailure;
+import io.temporal.failure.CanceledFailure;
+import io.temporal.workflow.CancellationScope;
+import io.temporal.workflow.ContinueAsNewOptions;
+import io.temporal.workflow.DynamicWorkflow;
+import io.temporal.workflow.Promise;
+import io.temporal.workflow.Workflow;
+import io.temporal.workflow.unsafe.WorkflowUnsafe;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** One run of any workflow on Temporal. It finds the code by name, and turns its {@link Ending} into Temporal's. */
+final class WorkflowRun implements DynamicWorkflow {
+    /** Temporal terminates an execution whose argument exceeds 2 MiB. */
+    private static final int START_BYTES_MAX = 1_900_000;
+
+    private final WorkflowCatalog catalog;
+    private final String node;
+    private final ClassLoader application;
+    private final Listener listener;
+
+    /** Receives the runs that are parked. */
+    interface Listener {
+        void parked(WorkflowParked event, @Nullable Throwable cause);
+    }
+
+    WorkflowRun(WorkflowCatalog catalog, String node, ClassLoader application, Listener listener) {
+        this.catalog = catalog;
+        this.node = node;
+        this.application = application;
+        this.listener = listener;
+    }
+
+    @Override
+    public Object execute(EncodedValues arguments) {
+        Thread.currentThread().setContextClassLoader(application);
+        Stored.Start start = Stored.decode(Stored.Start.class, arguments.get(0, byte[].class));
+        WorkflowType type = catalog.workflow(Workflow.getInfo().getWorkflowType());
+        int version = start.origin().version();
+        if (type == null || type.options().version() < version) {
+            throw new Halt(
+                    Halt.STALLED,
+                    "a node that can run version " + version + " of this workflow; node '" + node + "' "
+                            + (type == null ? "lacks it" : "has an older one"));
+        }
+        Mailbox mailbox = new Mailbox(start);
+        Workflow.registerListener(mailbox);
+        Promise<String> cancellation = CancellationScope.current().getCancellationRequest();
+        TemporalSteps steps = new TemporalSteps(start, mailbox, cancellation::isCompleted, node);
+        AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
+        // The steps deliver the cancellation themselves, at the same places as the built-in engine.
+        Workflow.newDetachedCancellationScope(() -> ending.set(run(type, start.input(), steps)))
+                .run();
+        return switch (Objects.requireNonNull(ending.get())) {
+            case Ending.Closed end -> close(end, steps, cancellation.isCompleted());
+            case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox);
+            case Ending.Parked parked -> throw new Halt(Halt.PARKED, parked.reason());
+        };
+    }
+
+    /** A failed compensation is a recorded fact, so its run waits for a resumption instead of failing its task. */
+    private Ending run(WorkflowType type, Bytes input, TemporalSteps steps) {
+        while (true) {
+            Ending ending = type.run(steps, input);
+            steps.check();
+            if (!(ending instanceof Ending.Parked parked)) {
+                return ending;
+            }
+            if (!WorkflowUnsafe.isReplaying()) {
+                listener.parked(new WorkflowParked(type.name(), steps.run().key(), parked.reason()), parked.cause());
+            }
+            if (parked.retry() < 0) {
+                return parked;
+            }
+            steps.awaitResumption(parked);
+        }
+    }
+
+    private static byte[] close(Ending.Closed end, TemporalSteps steps, boolean cancelled) {
+        steps.close(end);
+        if (end.state() == WorkflowState.COMPLETED) {
+            return Stored.encode(Stored.Outcome.of(end.result()));
+        }
+        throw end.state() == WorkflowState.CANCELLED && cancelled
+                ? new CanceledFailure(end.failure())
+                : ApplicationFailure.newNonRetryableFailure(
+                        end.failure(), end.state().name());
+    }
+
+    private static Object continueAsNew(
+            WorkflowType type, Stored.Origin origin, Bytes input, TemporalSteps steps, Mailbox mailbox) {
+        long started = origin.started() == 0 ? steps.run().started().toEpochMilli() : origin.started();
+        var next = new Stored.Origin(
+                origin.runId(), origin.generation() + 1, type.options().version(), origin.inputHash(), started);
+        byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending()));
+        if (start.length > START_BYTES_MAX) {
+            throw new Halt(
+                    Halt.PARKED,
+                    "the input and the unread signals have " + start.length + " bytes, and Temporal passes on "
+                            + START_BYTES_MAX + "; receive the signals before continueAsNew");
+        }
+        Workflow.continueAsNew(
+                ContinueAsNewOptions.newBuilder()
+                        .setMemo(Map.of(Stored.PROGRESS, Stored.encode(new Stored.Progress(next))))
+                        .build(),
+                new Object[] {start});
+        throw new IllegalStateException("continueAsNew has returned");
+    }
+}
