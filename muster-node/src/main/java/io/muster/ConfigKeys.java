@@ -123,7 +123,7 @@ public final class ConfigKeys {
     public static final Key NODE_ID = key(
             "muster.node.id",
             Type.TEXT,
-            Default.computed("host name; required with peers or discovery"),
+            Default.computed("host name, in development the stored id; required with peers or discovery"),
             "Stable identity of this node, not an address: letters, digits, `.`, `_`, `-`.");
 
     /** {@code muster.node.host}. */

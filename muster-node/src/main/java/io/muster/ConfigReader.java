@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.spi.NodeFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ final class ConfigReader {
         MusterConfig.Storage storage = storage();
         MusterConfig config = new MusterConfig(
                 preset,
-                node(peers, storage.dataDirectory()),
+                node(preset, peers, storage.dataDirectory()),
                 peers,
                 new MusterConfig.Membership(
                         joins(), !values.choice(MembershipKeys.ROLE).equals("learner"), witness(), autopilot()),
@@ -107,7 +108,7 @@ final class ConfigReader {
         return new MusterConfig.Peers(list, dns, file, values.duration(ConfigKeys.DISCOVERY_POLL), (int) expect);
     }
 
-    private MusterConfig.Node node(MusterConfig.Peers peers, @Nullable Path directory) {
+    private MusterConfig.Node node(Preset preset, MusterConfig.Peers peers, @Nullable Path directory) {
         String host = values.text(ConfigKeys.NODE_HOST);
         if (!ConfigText.validHost(host)) {
             values.error(
@@ -116,7 +117,7 @@ final class ConfigReader {
                     "'" + ConfigText.shown(host)
                             + "' is not a host: use a name or an address, without port or brackets");
         }
-        String id = nodeId(peers);
+        String id = nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
         int port = port(peers, id);
         return new MusterConfig.Node(
                 id, host, port, advertise(peers, id, host, port), paths.clusterName(directory), labels());
@@ -152,7 +153,8 @@ final class ConfigReader {
         }
     }
 
-    private String nodeId(MusterConfig.Peers peers) {
+    /** A laptop's host name changes with its network, so the id stored in {@code directory} is the better default. */
+    private String nodeId(MusterConfig.Peers peers, @Nullable Path directory) {
         String raw = values.raw(ConfigKeys.NODE_ID);
         if (raw == null) {
             if (!peers.single()) {
@@ -163,7 +165,10 @@ final class ConfigReader {
                                 + ", each node needs its own stable id");
                 return "unnamed";
             }
-            String name = hostName();
+            Optional<String> stored = Optional.ofNullable(directory)
+                    .filter(ConfigPaths::holdsData)
+                    .flatMap(data -> NodeFactory.installed().storedNodeId(data));
+            String name = stored.orElseGet(ConfigReader::hostName);
             return ConfigText.validId(name) ? name : "localhost";
         }
         String id = PlainText.of(raw);

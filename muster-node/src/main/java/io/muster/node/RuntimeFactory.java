@@ -5,6 +5,9 @@ import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
+import io.muster.log.IdentityFile;
+import io.muster.log.LogFailedException;
+import io.muster.log.ReadOnlyDevice;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.storage.BackupFormat;
 import io.muster.node.storage.OfflineDataDirectory;
@@ -16,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Creates nodes, by default on real files and sockets. Found by {@link java.util.ServiceLoader}. */
@@ -59,6 +63,17 @@ public final class RuntimeFactory implements NodeFactory {
     @Override
     public DataDirectory data(Path directory, Storage storage) {
         return new OfflineDataDirectory(directory, storage, environment);
+    }
+
+    @Override
+    public Optional<String> storedNodeId(Path directory) {
+        try {
+            return IdentityFile.peek(new ReadOnlyDevice(directory))
+                    .map(identity -> identity.owner().nodeId());
+        } catch (LogFailedException e) {
+            // The start reads the identity again and reports the failure.
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 
@@ -73,6 +74,15 @@ public interface NodeFactory {
      * @param storage the storage that the application uses
      */
     DataDirectory data(Path directory, Storage storage);
+
+    /**
+     * {@return the id of the node that a data directory belongs to; empty if it has none that can be read}
+     *
+     * @param directory an existing data directory, which this method does not change
+     */
+    default Optional<String> storedNodeId(Path directory) {
+        return Optional.empty();
+    }
 
     /**
      * Implements {@link Backup#verify}.

@@ -65,6 +65,7 @@ class DialTest {
 
     @Test
     void namesAreResolvedAgainAtEveryConnect() throws UnknownHostException {
+        Loopback.assume(3);
         AtomicReference<String> where = new AtomicReference<>("127.0.0.3");
         AtomicInteger asked = new AtomicInteger();
         Resolver resolver = host -> {
@@ -133,6 +134,7 @@ class DialTest {
 
     @Test
     void triesTheAddressesOfANameInTurn() {
+        Loopback.assume(9);
         Resolver resolver =
                 host -> List.of(InetAddress.getByAddress(new byte[] {127, 0, 0, 9}), InetAddress.getLoopbackAddress());
         Member n1 = wired.start("n1");

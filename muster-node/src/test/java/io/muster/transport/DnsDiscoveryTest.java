@@ -27,6 +27,7 @@ class DnsDiscoveryTest {
 
     @Test
     void oneNameLeadsToAllMembersAndToOneself() {
+        Loopback.assume(2, 3);
         Member n1 = wired.start("n1");
         int port = n1.transport.port();
         Member n2 = wired.start(TransportConfig.of("127.0.0.2", port, Wired.node("n2")), Resolver.SYSTEM);

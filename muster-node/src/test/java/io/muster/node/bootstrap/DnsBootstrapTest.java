@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.transport.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +25,11 @@ import org.junit.jupiter.api.Timeout;
 class DnsBootstrapTest extends WithCluster {
     private volatile List<String> records = List.of();
     private final AtomicInteger asked = new AtomicInteger();
+
+    @BeforeAll
+    static void needsSeveralAddresses() {
+        Loopback.assume(2, 3, 4, 9, 77);
+    }
 
     private List<InetAddress> resolve(String name) throws UnknownHostException {
         asked.incrementAndGet();

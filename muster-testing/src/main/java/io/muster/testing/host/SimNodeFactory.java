@@ -12,6 +12,7 @@ import io.muster.spi.Storage;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public final class SimNodeFactory implements NodeFactory {
     @Override
     public DataDirectory data(Path directory, Storage storage) {
         return production.data(directory, storage);
+    }
+
+    @Override
+    public Optional<String> storedNodeId(Path directory) {
+        return production.storedNodeId(directory);
     }
 
     @Override
