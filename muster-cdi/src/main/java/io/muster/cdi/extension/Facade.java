@@ -10,6 +10,7 @@ import jakarta.enterprise.inject.spi.InterceptionFactory;
 import jakarta.enterprise.inject.spi.configurator.AnnotatedMethodConfigurator;
 import jakarta.enterprise.inject.spi.configurator.AnnotatedTypeConfigurator;
 import java.lang.annotation.Annotation;
+import java.util.function.Supplier;
 
 /**
  * Creates the object that callers inject: the plain instance wrapped in the interceptors of its class and the router.
@@ -17,15 +18,15 @@ import java.lang.annotation.Annotation;
  * <p>Interceptors run once, on the calling node. Commands are applied to the plain instance and bypass them.
  */
 final class Facade {
-    private final BeanManager container;
+    private final Supplier<BeanManager> container;
 
-    Facade(BeanManager container) {
+    Facade(Supplier<BeanManager> container) {
         this.container = container;
     }
 
     /** The facade of a bean around its plain instance. */
     <T> T of(ReplicatedBean<T> bean, CreationalContext<T> context, T plain) {
-        InterceptionFactory<T> factory = container.createInterceptionFactory(context, bean.javaClass());
+        InterceptionFactory<T> factory = container.get().createInterceptionFactory(context, bean.javaClass());
         AnnotatedTypeConfigurator<T> configurator = factory.configure();
         copyMissingBindings(bean.type(), configurator);
         configurator
@@ -55,7 +56,7 @@ final class Facade {
     }
 
     private boolean isMissing(Annotation annotation, Annotated target) {
-        return container.isInterceptorBinding(annotation.annotationType())
+        return container.get().isInterceptorBinding(annotation.annotationType())
                 && !target.isAnnotationPresent(annotation.annotationType());
     }
 }

@@ -37,6 +37,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public class MusterExtension implements Extension {
     private final List<AnnotatedType<?>> interceptors = new ArrayList<>();
     private final ServiceDiscovery services = new ServiceDiscovery();
     private volatile @Nullable MusterLifecycle lifecycle;
+    private volatile @Nullable BeanManager archive;
 
     /** Made by the container. */
     public MusterExtension() {}
@@ -162,10 +164,10 @@ public class MusterExtension implements Extension {
                     deployment.get(),
                     used.orElseThrow(),
                     container,
-                    InjectionTargets.of(container),
+                    InjectionTargets.of(this::archive),
                     CallerSessions.withoutBean());
             lifecycle = made;
-            Facade facade = new Facade(container);
+            Facade facade = new Facade(this::archive);
             for (ReplicatedBean<?> bean : deployment.get().beans()) {
                 SyntheticBeans.add(event, container, bean, made, facade);
             }
@@ -184,26 +186,30 @@ public class MusterExtension implements Extension {
         if (known == null) {
             return;
         }
+        archive = ArchiveManager.of(container);
         Problems problems = new Problems();
-        known.validate(container, interceptors, problems, event::addDeploymentProblem);
+        known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDeploymentProblem);
     }
 
-    /** The payload differs between containers; nobody looks at it. */
-    void start(@Observes @Priority(EARLY) @Initialized(ApplicationScoped.class) Object event, BeanManager container) {
+    private BeanManager archive() {
+        return Objects.requireNonNull(archive, "the deployment has not been validated");
+    }
+
+    /** The payload differs between containers and is not used. */
+    void start(@Observes @Priority(EARLY) @Initialized(ApplicationScoped.class) Object event) {
         MusterLifecycle known = lifecycle;
         if (known != null) {
-            known.start(container);
+            known.start(archive());
         }
     }
 
     /** After the application's own observers, which may prepare what singletons and schedules need. */
-    void startServices(
-            @Observes @Priority(LATE) @Initialized(ApplicationScoped.class) Object event, BeanManager container) {
+    void startServices(@Observes @Priority(LATE) @Initialized(ApplicationScoped.class) Object event) {
         MusterLifecycle known = lifecycle;
         if (known != null) {
-            known.startServices(container);
+            known.startServices(archive());
         }
     }
 

@@ -4,6 +4,7 @@ import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
+import java.util.function.Supplier;
 
 /** Creates the objects that construct and inject replica instances. CDI Lite has no such factory of its own. */
 public interface InjectionTargets {
@@ -13,16 +14,16 @@ public interface InjectionTargets {
     void validate(InjectionPoint point);
 
     /** Returns the factory of a CDI Full container. */
-    static InjectionTargets of(BeanManager container) {
+    static InjectionTargets of(Supplier<BeanManager> container) {
         return new InjectionTargets() {
             @Override
             public <T> InjectionTarget<T> of(AnnotatedType<T> type) {
-                return container.getInjectionTargetFactory(type).createInjectionTarget(null);
+                return container.get().getInjectionTargetFactory(type).createInjectionTarget(null);
             }
 
             @Override
             public void validate(InjectionPoint point) {
-                container.validate(point);
+                container.get().validate(point);
             }
         };
     }

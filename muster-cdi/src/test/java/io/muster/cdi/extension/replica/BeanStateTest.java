@@ -161,7 +161,7 @@ class BeanStateTest {
                     .read(types, List.of())
                     .orElseThrow();
             ReplicaInstances plain = new ReplicaInstances(
-                    deployment.beans(), manager, InjectionTargets.of(manager), deployment.byClass());
+                    deployment.beans(), manager, InjectionTargets.of(() -> manager), deployment.byClass());
             plain.inject();
             CommandTable table = new CommandTable("default", deployment.beans());
             return new Replica(
