@@ -27,6 +27,8 @@
     <module>muster-cdi</module>
     <module>muster-temporal</module>
     <module>muster-cli</module>
+    <module>muster-bom</module>
+    <module>muster-archetype</module>
     <module>muster-helidon-example</module>
     <module>muster-bench</module>
   </modules>
@@ -51,6 +53,8 @@
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <spotless.phase>verify</spotless.phase>
+    <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
@@ -67,6 +71,7 @@
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
     <opentelemetry.version>1.62.0</opentelemetry.version>
     <helidon.version>4.3.0</helidon.version>
+    <quarkus.version>3.33.2</quarkus.version>
 
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
@@ -88,9 +93,11 @@
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 
     <!-- Plugins: all pinned, because Maven 3.8 falls back to its own 2.x defaults. -->
+    <archetype-plugin.version>3.4.1</archetype-plugin.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
@@ -475,6 +482,123 @@
         <module>muster-runtimes</module>
       </modules>
     </profile>
+    <!-- Only the jars. The other steps are unbound, not skipped, so that Maven downloads none of their libraries. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <skipTests>true</skipTests>
+        <spotless.phase>none</spotless.phase>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <proc>none</proc>
+                    <annotationProcessorPaths combine.self="override"/>
+                    <compilerArgs combine.self="override">
+                      <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>style-and-directions</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>build-rules</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Adds the sources, the Javadoc and a CycloneDX bill of materials to each jar. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <notimestamp>true</notimestamp>
+                  <!-- The jars have module names, but the sources have no module descriptors. -->
+                  <legacyMode>true</legacyMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>selected-tests</id>
       <activation>
@@ -510,7 +634,7 @@
             <executions>
               <execution>
                 <id>formatted</id>
-                <phase>verify</phase>
+                <phase>${spotless.phase}</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>

@@ -32,12 +32,12 @@
     <javac.lint>all,-processing,-classfile,-path</javac.lint>
     <application>${project.basedir}/../application</application>
 
-    <quarkus.version>3.33.2</quarkus.version>
     <liberty.version>26.0.0.3</liberty.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
     <payara6.version>6.2025.10</payara6.version>
     <payara7.version>7.2026.11</payara7.version>
     <weld6.version>6.0.4.Final</weld6.version>
+    <ejb-api.version>4.0.1</ejb-api.version>
     <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>
   </properties>
