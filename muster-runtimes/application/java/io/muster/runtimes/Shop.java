@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class Shop {
     private final String deployment = UUID.randomUUID().toString();
     private final AtomicInteger events = new AtomicInteger();
+    private final Map<String, Integer> observations = new ConcurrentHashMap<>();
     private final Map<String, Held> holds = new ConcurrentHashMap<>();
 
     @Inject
@@ -47,6 +48,11 @@ public class Shop {
         events.incrementAndGet();
     }
 
+    /** Counts, on this node only, something that a runtime's scheduler or exporter did. */
+    public void observed(String name) {
+        observations.merge(name, 1, Integer::sum);
+    }
+
     public String call(String operation, String argument) throws Exception {
         try {
             return String.valueOf(run(operation, argument));
@@ -63,6 +69,7 @@ public class Shop {
             case "level" -> stock.level(argument);
             case "note" -> audit.note();
             case "events" -> events.get();
+            case "observed" -> observations.getOrDefault(argument, 0);
             case "constructed" -> Stock.CONSTRUCTED.get();
             case "lock" ->
                 locks.lock(argument)

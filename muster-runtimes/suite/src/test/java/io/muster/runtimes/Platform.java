@@ -2,6 +2,8 @@ package io.muster.runtimes;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -42,7 +44,10 @@ enum Platform {
             Files.copy(WAR, home.resolve("shop.war"), StandardCopyOption.REPLACE_EXISTING);
             Files.writeString(home.resolve("server.xml"), """
                     <server>
-                      <featureManager><feature>microProfile-6.1</feature></featureManager>
+                      <featureManager>
+                        <feature>microProfile-6.1</feature>
+                        <feature>enterpriseBeansLite-4.0</feature>
+                      </featureManager>
                       <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="%d" httpsPort="-1"/>
                       <webApplication location="${server.config.dir}/shop.war" contextRoot="/"/>
                     </server>
@@ -77,6 +82,9 @@ enum Platform {
                     Files.copy(file, configuration.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
                 }
             }
+            // This subsystem would connect to a collector.
+            Path profile = configuration.resolve("standalone-microprofile.xml");
+            Files.writeString(profile, Files.readString(profile).replaceAll("<subsystem [^>]*telemetry[^>]*/>", ""));
             Files.copy(
                     WAR,
                     Files.createDirectories(server.directory().resolve("deployments"))
@@ -103,11 +111,21 @@ enum Platform {
         List<String> command(Server server) throws IOException {
             return payara(server, "payara-6.jar");
         }
+
+        @Override
+        void redeploy(Server server) throws IOException {
+            Files.writeString(server.directory().resolve("shop/.reload"), "");
+        }
     },
     PAYARA_7 {
         @Override
         List<String> command(Server server) throws IOException {
             return payara(server, "payara-7.jar");
+        }
+
+        @Override
+        void redeploy(Server server) throws IOException {
+            Files.writeString(server.directory().resolve("shop/.reload"), "");
         }
     };
 
@@ -132,10 +150,18 @@ enum Platform {
     }
 
     private static List<String> payara(Server server, String jar) throws IOException {
-        Path commands = Files.writeString(
-                server.directory().resolve("preboot.txt"),
-                "set configs.config.server-config.network-config.network-listeners"
-                        + ".network-listener.http-listener.address=127.0.0.1\n");
+        // Payara Micro deploys again only from a directory.
+        Path application = server.directory().resolve("shop");
+        if (!Files.exists(application)) {
+            try (FileSystem war = FileSystems.newFileSystem(WAR)) {
+                Trees.copy(war.getPath("/"), application);
+            }
+        }
+        Path commands = Files.writeString(server.directory().resolve("preboot.txt"), """
+                set configs.config.server-config.network-config.network-listeners\
+                .network-listener.http-listener.address=127.0.0.1
+                set configs.config.server-config.admin-service.das-config.dynamic-reload-enabled=true
+                """);
         return List.of(
                 server.java(),
                 "-Djava.io.tmpdir=" + server.directory(),
@@ -150,6 +176,6 @@ enum Platform {
                 "--contextroot",
                 "/",
                 "--deploy",
-                WAR.toString());
+                application.toString());
     }
 }

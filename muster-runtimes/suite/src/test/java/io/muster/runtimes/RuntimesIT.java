@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -57,11 +58,13 @@ class RuntimesIT {
     @Test
     void payara6() throws IOException {
         run(Platform.PAYARA_6, jdk21());
+        redeploy(Platform.PAYARA_6);
     }
 
     @Test
     void payara7() throws IOException {
         run(Platform.PAYARA_7, THIS_JDK);
+        redeploy(Platform.PAYARA_7);
     }
 
     @Test
@@ -88,6 +91,11 @@ class RuntimesIT {
             microProfile(one);
         }
         services(one, two);
+        switch (runtime) {
+            case QUARKUS -> telemetry(one, two);
+            case LIBERTY, PAYARA_6, PAYARA_7 -> adoptedTimer();
+            default -> {}
+        }
         two.kill();
         servers.get(2).kill();
         Await.until("readiness DOWN", PATIENCE, () -> one.get("/health/ready").code() == 503);
@@ -138,6 +146,34 @@ class RuntimesIT {
         one.call("tag", "a");
         assertEquals("[a, b]", two.call("tag", "b"));
         Await.until("the schedule", PATIENCE, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);
+    }
+
+    private static void telemetry(Server one, Server two) {
+        Await.until("the caller's span", PATIENCE, () -> one.observed("muster.write") > 0);
+        Await.until("a replica's span", PATIENCE, () -> two.observed("muster.apply") > 0);
+        Await.until("a gauge", PATIENCE, () -> two.observed("muster_raft_commit_index") > 0);
+        Await.until("a histogram", PATIENCE, () -> two.observed("muster_fsync_latency_microseconds") > 0);
+    }
+
+    /** Each server fires the timer every second, so all three would count if Muster did not intercept it. */
+    private void adoptedTimer() {
+        List<Integer> before = sweeps();
+        int total = before.stream().mapToInt(Integer::intValue).sum();
+        Await.until(
+                "five runs of the timer",
+                PATIENCE,
+                () -> sweeps().stream().mapToInt(Integer::intValue).sum() >= total + 5);
+        List<Integer> after = sweeps();
+        assertEquals(
+                1,
+                IntStream.range(0, after.size())
+                        .filter(i -> after.get(i) > before.get(i))
+                        .count(),
+                before + " became " + after);
+    }
+
+    private List<Integer> sweeps() {
+        return servers.stream().map(server -> server.observed("sweep")).toList();
     }
 
     /** The new deployment is ready only if the old one has released the port and the data directory. */

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
-import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** One process of a runtime, which is one node of the cluster. */
 final class Server implements AutoCloseable {
@@ -79,6 +77,13 @@ final class Server implements AutoCloseable {
                         "the secret of the runtime suite's nodes",
                         "MP_HEALTH_DEFAULT_READINESS_EMPTY_RESPONSE",
                         "DOWN"));
+        builder.environment().put("MUSTER_SCHEDULING_ADOPT", "true");
+        if (runtime == Platform.QUARKUS) {
+            builder.environment().put("MUSTER_TRACING_SAMPLE_EVERY", "1");
+        } else {
+            // Their default exporter would connect to a collector.
+            builder.environment().put("OTEL_SDK_DISABLED", "true");
+        }
         process = builder.start();
     }
 
@@ -95,6 +100,11 @@ final class Server implements AutoCloseable {
         return answer.body();
     }
 
+    /** Returns how often the runtime's scheduler or exporter has reported a name on this node. */
+    int observed(String name) {
+        return Integer.parseInt(call("observed", name));
+    }
+
     boolean ready() {
         Answer answer = get("/health/ready");
         return answer.ok()
@@ -105,10 +115,7 @@ final class Server implements AutoCloseable {
     /** Kills the process and those that its start script began. */
     void kill() {
         if (process != null) {
-            List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
-                    .toList();
-            all.forEach(ProcessHandle::destroyForcibly);
-            Await.until("the end of " + id, PATIENCE, () -> !process.isAlive());
+            Trees.kill(process);
         }
     }
 

@@ -1,0 +1,191 @@
+package io.muster.runtimes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeClient;
+import io.muster.testing.proxy.FreePort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Generates projects from the archetype and runs them. They use a Maven repository with the jars of this build. */
+class ArchetypeIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final String VERSION = System.getProperty("project.version");
+    private static final Path ROOT = Path.of("../..");
+
+    private static Path directory;
+
+    @BeforeAll
+    static void install() throws IOException {
+        directory = Files.createTempDirectory(Files.createDirectories(Path.of("target/runs")), "archetype-")
+                .toAbsolutePath();
+        for (String name : List.of("parent", "bom", "core", "node", "services", "cdi", "archetype")) {
+            String artifact = "muster-" + name;
+            String file = artifact + "-" + VERSION;
+            Path module = name.equals("parent") ? ROOT : ROOT.resolve(artifact);
+            Path target =
+                    Files.createDirectories(directory.resolve("repository/io/muster/" + artifact + "/" + VERSION));
+            Files.copy(module.resolve("pom.xml"), target.resolve(file + ".pom"));
+            if (!List.of("parent", "bom").contains(name)) {
+                Files.copy(module.resolve("target/" + file + ".jar"), target.resolve(file + ".jar"));
+            }
+        }
+        // Releases come from the user's repository if it has them, which saves the downloads.
+        String cache =
+                """
+                <id>cache</id><url>%s</url>
+                <releases><checksumPolicy>ignore</checksumPolicy></releases>
+                <snapshots><enabled>false</enabled></snapshots>
+                """.formatted(Path.of(System.getProperty("user.repository")).toUri());
+        Files.writeString(directory.resolve("settings.xml"), """
+                <settings>
+                  <profiles><profile><id>cache</id>
+                    <repositories><repository>%s</repository></repositories>
+                    <pluginRepositories><pluginRepository>%s</pluginRepository></pluginRepositories>
+                  </profile></profiles>
+                  <activeProfiles><activeProfile>cache</activeProfile></activeProfiles>
+                </settings>
+                """.formatted(cache, cache));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"helidon", "quarkus"})
+    void threeNodesReplicate(String runtime) throws Exception {
+        Path project = generate(runtime, runtime);
+        assertTrue(Files.exists(project.resolve(".gitignore")));
+        int base = freePorts(6);
+        try {
+            run(project, "env", "HTTP_BASE=" + base, "CLUSTER_BASE=" + (base + 3), "bash", "cluster.sh", "start");
+            assertEquals("5\n", receive(new NodeClient(base + 1, PATIENCE)).body());
+            assertEquals(
+                    "5\n", new NodeClient(base + 2, PATIENCE).get("/stock/A1").body());
+        } finally {
+            run(project, "bash", "cluster.sh", "stop");
+        }
+        assertEquals(
+                Answer.NOT_SENT,
+                new NodeClient(base + 3, PATIENCE).get("/stock/A1").code());
+    }
+
+    /** Each reload starts a new node in the same process, on the same port and data directory. */
+    @Test
+    void quarkusDevModeKeepsItsStateAcrossReloads() throws Exception {
+        Path project = generate("quarkus", "reload");
+        Path resource = project.resolve("src/main/java/shop/StockResource.java");
+        String source = Files.readString(resource);
+        try (FreePort http = FreePort.lease();
+                FreePort cluster = FreePort.lease()) {
+            Process dev = start(
+                    project,
+                    "mvn",
+                    "-B",
+                    "quarkus:dev",
+                    "-Ddebug=false",
+                    "-Dquarkus.console.enabled=false",
+                    "-Dquarkus.http.host=127.0.0.1",
+                    "-Dquarkus.http.port=" + http.number(),
+                    "-Dmuster.node.port=" + cluster.number());
+            try {
+                NodeClient client = new NodeClient(http.number(), PATIENCE);
+                Await.until("readiness; see " + project, PATIENCE, () -> {
+                    assertTrue(dev.isAlive(), "see " + project);
+                    return client.get("/q/health/ready").ok();
+                });
+                assertEquals("5\n", receive(client).body());
+                for (int reload = 1; reload <= 2; reload++) {
+                    Files.writeString(resource, source.replace("\\n", " after reload " + reload));
+                    String expected = 5 * reload + " after reload " + reload;
+                    Await.until(expected + "; see " + project, Duration.ofMinutes(2), () -> client.get("/stock/A1")
+                            .body()
+                            .equals(expected));
+                    assertEquals(
+                            5 * reload + 5 + " after reload " + reload,
+                            receive(client).body());
+                }
+            } finally {
+                Trees.kill(dev);
+            }
+        }
+    }
+
+    private static Answer receive(NodeClient client) {
+        return client.post("/stock/A1?count=5", "text/plain", "", "");
+    }
+
+    private static Path generate(String runtime, String name) throws Exception {
+        run(
+                directory,
+                "mvn",
+                "-B",
+                "org.apache.maven.plugins:maven-archetype-plugin:" + System.getProperty("archetype-plugin.version")
+                        + ":generate",
+                "-DarchetypeCatalog=local",
+                "-DarchetypeGroupId=io.muster",
+                "-DarchetypeArtifactId=muster-archetype",
+                "-DarchetypeVersion=" + VERSION,
+                "-DgroupId=shop",
+                "-DartifactId=" + name,
+                "-Druntime=" + runtime);
+        return directory.resolve(name);
+    }
+
+    private static void run(Path in, String... command) throws Exception {
+        Process process = start(in, command);
+        try {
+            assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "no end; see " + in);
+            assertEquals(0, process.exitValue(), Files.readString(in.resolve("output.log")));
+        } finally {
+            Trees.kill(process);
+        }
+    }
+
+    private static Process start(Path in, String... command) throws IOException {
+        // The script calls Maven too, and this file gives it the same options.
+        Files.writeString(
+                Files.createDirectories(in.resolve(".mvn")).resolve("maven.config"),
+                "--global-settings\n%s\n-Dmaven.repo.local=%s\n"
+                        .formatted(directory.resolve("settings.xml"), directory.resolve("repository")));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(in.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        in.resolve("output.log").toFile()));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        builder.environment().put("QUARKUS_ANALYTICS_DISABLED", "true");
+        return builder.start();
+    }
+
+    /** Returns a number that is followed by free ports, below the range of ephemeral ones. */
+    private static int freePorts(int count) {
+        return ThreadLocalRandom.current()
+                .ints(100, 10_000, 15_000)
+                .filter(base -> IntStream.rangeClosed(base + 1, base + count).allMatch(ArchetypeIT::isFree))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+}
