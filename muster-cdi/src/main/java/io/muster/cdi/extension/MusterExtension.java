@@ -177,7 +177,7 @@ public class MusterExtension implements Extension {
                     .createWith(context -> made);
             ServiceDiscovery.addNamedBeans(event, used.orElseThrow());
             OptionalBeans.addGroups(
-                    event, furtherGroups(deployment.get().byGroup().keySet()));
+                    event, furtherGroups(deployment.get().byGroup().keySet()), this::archive);
         }
     }
 

@@ -2,11 +2,13 @@ package io.muster.cdi.extension;
 
 import io.muster.cdi.health.GroupChecks;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
+import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Registers the beans that depend on an optional API. Their classes are named by strings so that they are not loaded
@@ -51,9 +53,9 @@ final class OptionalBeans {
     }
 
     /** Adds what there is one of for each group, where its API is there. */
-    static void addGroups(AfterBeanDiscovery event, Collection<String> groups) {
+    static void addGroups(AfterBeanDiscovery event, Collection<String> groups, Supplier<BeanManager> container) {
         if (isPresent(HEALTH)) {
-            GroupChecks.add(event, groups);
+            GroupChecks.add(event, groups, container);
         }
     }
 

@@ -9,7 +9,9 @@ import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
+import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.Collection;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.Readiness;
 
@@ -22,8 +24,9 @@ public final class GroupChecks {
      *
      * @param event takes the beans
      * @param groups names of groups without the main one
+     * @param container supplies a bean manager that sees {@link Cluster}; that of a synthetic bean may not
      */
-    public static void add(AfterBeanDiscovery event, Collection<String> groups) {
+    public static void add(AfterBeanDiscovery event, Collection<String> groups, Supplier<BeanManager> container) {
         for (String group : groups) {
             event.<HealthCheck>addBean()
                     .id("muster.readiness." + group)
@@ -31,8 +34,12 @@ public final class GroupChecks {
                     .types(HealthCheck.class, Object.class)
                     .qualifiers(Readiness.Literal.INSTANCE, Any.Literal.INSTANCE)
                     .scope(Dependent.class)
-                    .produceWith(instances -> {
-                        Cluster cluster = instances.select(Cluster.class).get();
+                    .createWith(context -> {
+                        Cluster cluster = container
+                                .get()
+                                .createInstance()
+                                .select(Cluster.class)
+                                .get();
                         return new GroupReadiness("muster-" + group, () -> cluster.glance(group));
                     });
         }
