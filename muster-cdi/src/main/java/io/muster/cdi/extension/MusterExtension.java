@@ -186,7 +186,7 @@ public class MusterExtension implements Extension {
         if (known == null) {
             return;
         }
-        archive = ArchiveManager.of(container);
+        archive = ArchiveLookup.manager(container);
         Problems problems = new Problems();
         known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));

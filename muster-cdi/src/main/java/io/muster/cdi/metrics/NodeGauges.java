@@ -2,6 +2,7 @@ package io.muster.cdi.metrics;
 
 import io.muster.ClusterEvent;
 import io.muster.cdi.Cluster;
+import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -83,7 +84,16 @@ public class NodeGauges {
         }
     }
 
-    synchronized void end(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
+    void end(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
+        close();
+    }
+
+    /** A server fires no event when a deployment fails after the node has started. */
+    @PreDestroy
+    synchronized void close() {
+        if (ended) {
+            return;
+        }
         ended = true;
         if (poller != null) {
             poller.close();

@@ -11,6 +11,7 @@ import io.opentelemetry.api.metrics.LongHistogramBuilder;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableLongMeasurement;
 import io.opentelemetry.api.metrics.ObservableMeasurement;
+import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -82,7 +83,16 @@ public class OpenTelemetryBinding {
         }
     }
 
-    synchronized void end(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
+    void end(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
+        close();
+    }
+
+    /** A server fires no event when a deployment fails after the node has started. */
+    @PreDestroy
+    synchronized void close() {
+        if (ended) {
+            return;
+        }
         ended = true;
         if (poller != null) {
             poller.close();

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_BEFORE - 100)
 public class ActivityInterceptor {
-    private final ActivityMethods methods;
-
     @Inject
-    ActivityInterceptor(ActivityMethods methods) {
-        this.methods = methods;
-    }
+    @SuppressWarnings("NullAway.Init") // set by the container
+    ActivityMethods methods;
+
+    /** Called by the container. Payara requires this constructor of an interceptor on an enterprise bean. */
+    public ActivityInterceptor() {}
 
     @AroundInvoke
     @Nullable

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_BEFORE + 100) // inside @Asynchronous, outside @Transactional
 public class AdoptionInterceptor {
-    private final AdoptedLocks locks;
-
     @Inject
-    AdoptionInterceptor(AdoptedLocks locks) {
-        this.locks = locks;
-    }
+    @SuppressWarnings("NullAway.Init") // set by the container
+    AdoptedLocks locks;
+
+    /** Called by the container. Payara requires this constructor of an interceptor on an enterprise bean. */
+    public AdoptionInterceptor() {}
 
     @AroundInvoke
     @AroundTimeout
