@@ -84,12 +84,7 @@ public class Shop {
             case "ticks" -> ticks.get();
             case "tag" -> tags.merge("all", List.of(argument), (old, added) -> List.of(old.getLast(), argument));
             case "deployment" -> deployment;
-            case "threads" ->
-                Thread.getAllStackTraces().keySet().stream()
-                        .map(Thread::getName)
-                        .filter(name -> name.startsWith("muster"))
-                        .sorted()
-                        .toList();
+            case "pid" -> ProcessHandle.current().pid();
             default -> throw new IllegalArgumentException(operation);
         };
     }

@@ -176,24 +176,19 @@ class RuntimesIT {
         return servers.stream().map(server -> server.observed("sweep")).toList();
     }
 
-    /** The new deployment is ready only if the old one has released the port and the data directory. */
+    /** The new deployment is ready only if the old one has released the port and the data directory. No old thread may remain. */
     private void redeploy(Platform runtime) throws IOException {
         Server server = servers.getFirst();
         String before = server.call("deployment", "-");
-        String threads = threads(server);
+        List<String> threads = server.threads();
+        assertTrue(threads.toString().contains("muster-loop"), threads::toString);
         runtime.redeploy(server);
         Await.until("the new deployment", PATIENCE, () -> {
             Answer answer = server.get("/shop/deployment/-");
             return answer.ok() && !answer.body().equals(before) && server.ready();
         });
         assertEquals("9", server.call("take", "pen"));
-        assertEquals(threads, threads(server));
-    }
-
-    /** Waits until the thread for TLS handshakes, which exists only for a while after each, has ended. */
-    private static String threads(Server server) {
-        Await.until("the end of muster-tls", START, () -> !server.call("threads", "-")
-                .contains("muster-tls"));
-        return server.call("threads", "-");
+        assertEquals(
+                List.of(), server.threads().stream().filter(threads::contains).toList());
     }
 }

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** One process of a runtime, which is one node of the cluster. */
 final class Server implements AutoCloseable {
@@ -103,6 +105,27 @@ final class Server implements AutoCloseable {
     /** Returns how often the runtime's scheduler or exporter has reported a name on this node. */
     int observed(String name) {
         return Integer.parseInt(call("observed", name));
+    }
+
+    /** Returns the id and name of each thread of Muster. Unlike the JVM's API, the dump includes virtual threads. */
+    List<String> threads() throws IOException {
+        Path dump = directory.resolve("threads.txt");
+        Process jcmd = new ProcessBuilder(
+                        javaHome.resolve("bin/jcmd").toString(),
+                        call("pid", "-"),
+                        "Thread.dump_to_file",
+                        "-overwrite",
+                        dump.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("jcmd.log").toFile())
+                .start();
+        Await.until("the thread dump", PATIENCE, () -> !jcmd.isAlive());
+        assertEquals(0, jcmd.exitValue());
+        return Pattern.compile("#\\d+ \"muster[^\"]*\"")
+                .matcher(Files.readString(dump))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     boolean ready() {
