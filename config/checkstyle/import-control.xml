@@ -279,4 +279,12 @@
     <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.example"/>
   </subpackage>
+  <!-- The application of the compatibility suite uses each runtime's own APIs. -->
+  <subpackage name="runtimes">
+    <allow pkg="io.muster"/>
+    <allow pkg="com.sun.net.httpserver"/>
+    <allow pkg="org.eclipse.microprofile"/>
+    <allow pkg="jakarta"/>
+    <allow pkg="io.opentelemetry"/>
+  </subpackage>
 </import-control>

@@ -176,7 +176,7 @@ class RuntimesIT {
         return servers.stream().map(server -> server.observed("sweep")).toList();
     }
 
-    /** The new deployment is ready only if the old one has released the port and the data directory. No old thread may remain. */
+    /** The new deployment needs the port and the data directory of the old one, whose threads must have ended. */
     private void redeploy(Platform runtime) throws IOException {
         Server server = servers.getFirst();
         String before = server.call("deployment", "-");
