@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Changes the membership, the leaders and the groups of the cluster. Any member accepts these calls; the leader
@@ -15,7 +16,8 @@ import java.util.List;
  */
 public interface Administration {
     /**
-     * Changes the membership of all groups of this node, in one step per group.
+     * Changes the membership of all groups of this node, in one step per group. {@linkplain #place Placed} shards
+     * follow by the planner, and a running node that holds one cannot be removed.
      *
      * @param changes the changes, at most one per node
      * @param timeout the maximum time to wait
@@ -128,6 +130,22 @@ public interface Administration {
      * @throws MusterException if no leader is reachable
      */
     void deleteGroup(String name, Duration timeout);
+
+    /**
+     * Moves a shard to exactly the given nodes while it keeps serving. New nodes catch up as learners; one joint change
+     * then gives them the vote and removes the others, which free the shard's heap and disk. The planner of the shards
+     * calls this method, and later undoes a placement that breaks its rules.
+     *
+     * @param group the name of a shard, such as {@code muster-shard-3}
+     * @param nodes the ids of members that are not witnesses; at least one
+     * @param timeout the maximum time to wait, including the time to catch up
+     * @throws MembershipException if {@code muster.placement.enabled} is not set on all members, the group is no shard,
+     *     a node is unsuitable, or the move does not finish in time
+     * @throws IllegalArgumentException if this node has no such group
+     */
+    default void place(String group, Set<String> nodes, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " places no groups");
+    }
 
     /**
      * Takes a snapshot of a group on this node and waits until it is durable. It includes every write that was

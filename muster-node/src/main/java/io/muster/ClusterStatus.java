@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName name of the cluster
  * @param group name of the group
  * @param phase the life-cycle phase of this node
- * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE}, {@code LEARNER} or {@code WITNESS}
+ * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE}, {@code LEARNER} or {@code WITNESS};
+ *     {@code REMOTE} for a shard that is placed on other nodes, whose leader and members are then those last reported
  * @param term current term, 0 before the first election
  * @param leaderId the leader of the current term, or null if unknown
  * @param members the current configuration, ordered by id

@@ -17,6 +17,17 @@ public interface Group {
     String name();
 
     /**
+     * Returns whether this node serves the group from a replica of its own. Only a shard that is {@linkplain
+     * Administration#place placed} on other nodes has none: writes to it are forwarded as usual, and reads fail with
+     * {@link GroupException.Reason#NOT_HERE}.
+     *
+     * @return true unless the group is placed on other nodes
+     */
+    default boolean isLocal() {
+        return true;
+    }
+
+    /**
      * Allocates the id of one logical call. Reuse the id only to retry that call after an unknown outcome or a
      * rejection: a different command with a used id receives the result of the first command.
      *

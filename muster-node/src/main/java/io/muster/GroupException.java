@@ -25,7 +25,7 @@ public class GroupException extends MusterException {
         TOO_MANY(false),
         /**
          * The group exists but does not run on this node: this build lacks its kind or could not create its state
-         * machine.
+         * machine, or the group is a shard that is placed on other nodes.
          */
         NOT_HERE(true),
         /** The operation started but did not finish in time. It will finish; repeat the call to wait for it. */

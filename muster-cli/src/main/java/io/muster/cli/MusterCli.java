@@ -63,6 +63,7 @@ public final class MusterCli extends ClusterVerbs {
         MusterCli cli = new MusterCli(environment, out, err);
         CommandLine line = new CommandLine(cli);
         line.addSubcommand(new MemberVerbs(cli))
+                .addSubcommand(new PlacementVerbs(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));

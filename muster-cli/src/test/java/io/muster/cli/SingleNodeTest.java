@@ -180,6 +180,8 @@ class SingleNodeTest {
                 config.contains("{\"key\":\"muster.management.admin-token\",\"value\":\"***\",\"source\":\"test\"}"));
         assertTrue(config.contains("{\"key\":\"muster.limits.queue\",\"value\":\"10000\",\"source\":\"default\"}"));
         assertTrue(cluster.muster("shards").contains("muster-shard-1"));
+        String placement = cluster.muster("placement");
+        assertTrue(placement.matches("(?s).*placement is off.*muster-shard-1 +n1 +n1 .*"), placement);
     }
 
     @Test

@@ -48,8 +48,10 @@ public interface LogStore extends AutoCloseable {
     void write(List<Write> unit);
 
     /**
-     * Removes a group that will never be written again: {@link #groups} omits it, and its entries no longer retain
-     * space. A crash before the next {@link #force} may restore the group, which must then be removed again.
+     * Removes a group: {@link #groups} omits it, and its entries no longer retain space. A later write begins it anew,
+     * which happens to placed shards.
+     *
+     * <p>A crash before the next {@link #force} may restore the group, which must then be removed again.
      *
      * @param group the group id; an unknown id has no effect
      * @throws LogFullException if there is no space for the change; nothing was removed, and the call can be retried

@@ -28,6 +28,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -56,8 +57,12 @@ final class Administrator implements Administration {
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
     private final GroupRegistrar registrar;
+    private final ShardMover mover;
+    private final RemoteSnapshots snapshots;
 
-    Administrator(NodeComponents parts, Mailbox<Request> loop) {
+    Administrator(NodeComponents parts, Mailbox<Request> loop, ShardMover mover, RemoteSnapshots snapshots) {
+        this.mover = mover;
+        this.snapshots = snapshots;
         this.parts = parts;
         this.loop = loop;
         this.registrar = new GroupRegistrar(parts);
@@ -70,12 +75,17 @@ final class Administrator implements Administration {
 
     @Override
     public void snapshot(String group, Duration timeout) {
-        new OnlineBackup(parts, loop, timeout).snapshot(group);
+        new OnlineBackup(parts, loop, snapshots, timeout).snapshot(group);
     }
 
     @Override
     public Backup backup(OutputStream out, Duration timeout) {
-        return new OnlineBackup(parts, loop, timeout).write(out);
+        return new OnlineBackup(parts, loop, snapshots, timeout).write(out);
+    }
+
+    @Override
+    public void place(String group, Set<String> nodes, Duration timeout) {
+        mover.place(group, nodes, timeout);
     }
 
     @Override
@@ -94,10 +104,13 @@ final class Administrator implements Administration {
         if (distinct != changes.size()) {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "a node is changed twice: " + changes);
         }
+        changes.stream()
+                .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
+                .forEach(change -> mover.checkRemovable(change.id()));
         AdminRequest adminRequest = AdminRequest.members(changes);
         // the lasting ones first, the catalogue among them: what is created from then on begins with the new members
         boolean earlier = begun;
-        for (LocalGroup unit : parts.table().staticGroups().values()) {
+        for (LocalGroup unit : parts.table().commonGroups()) {
             until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
@@ -144,7 +157,9 @@ final class Administrator implements Administration {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
         }
         long deadline = deadline(timeout);
-        boolean comes = parts.groups().values().stream().anyMatch(unit -> !votes(unit, id));
+        mover.checkRemovable(old);
+        boolean comes = parts.groups().values().stream()
+                .anyMatch(unit -> !unit.driver().placement().placed() && !votes(unit, id));
         if (comes) {
             change(List.of(MemberChange.addLearner(id, address)), deadline, false);
         }
@@ -160,12 +175,20 @@ final class Administrator implements Administration {
     @Override
     public void transfer(String group, String id, Duration timeout) {
         long key = NodeKey.of(id);
+        if (!unit(group).handle().isLocal()) {
+            mover.transfer(unit(group), key, timeout);
+            return;
+        }
         until(unit(group), AdminRequest.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
     }
 
     @Override
     public void stepDown(String group, Duration timeout) {
         LocalGroup unit = unit(group);
+        if (!unit.handle().isLocal()) {
+            mover.transfer(unit, 0, timeout);
+            return;
+        }
         long present = unit.driver().snapshot().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
         until(unit, AdminRequest.leader(0), another, deadline(timeout), false);

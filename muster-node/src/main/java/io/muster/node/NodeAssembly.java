@@ -32,6 +32,7 @@ import io.muster.node.groups.GroupFactory;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.AddressBook;
 import io.muster.node.peer.KnownMembers;
@@ -280,7 +281,8 @@ public final class NodeAssembly {
      */
     RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
-        NodeStorage storage = NodeStorage.open(config, origin, ids.values(), environment, kept);
+        NodeStorage storage =
+                NodeStorage.open(config, origin, ids.values(), GroupIds.placed(ids, config), environment, kept);
         try {
             new OrphanedGroups(storage, ids.values(), createsGroups())
                     .settle(config.storage().retired(), ids.keySet());
@@ -381,9 +383,15 @@ public final class NodeAssembly {
                 environment);
         metadata.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
-        life.begin(parts, keeper(maker, table, storage));
+        ShardDirectory directory = ShardDirectory.open(maker, table, requests, storage);
+        life.begin(parts, keeper(maker, table, storage), directory);
         RunningNode node = new NodeRuntime(
-                parts, loop.requests(), requests, new MetricsCollector(parts, transport, context, network), host);
+                parts,
+                loop.requests(),
+                requests,
+                new MetricsCollector(parts, transport, context, network),
+                host,
+                directory);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;

@@ -70,7 +70,9 @@ record NodeComponents(
 
     /** The same of the groups that run as long as the node: every member has them, at any time. */
     List<Status> staticGroups() {
-        return statuses(table.staticGroups());
+        return table.commonGroups().stream()
+                .map(unit -> unit.driver().snapshot().status())
+                .toList();
     }
 
     /** Returns the keys of the nodes that vote in any static group. */

@@ -14,6 +14,7 @@ import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.ShardDirectory;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.NodeMetadataWriter;
@@ -34,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A running node: implements the node API and shuts the components down in order. */
 final class NodeRuntime implements RunningNode {
@@ -52,13 +54,23 @@ final class NodeRuntime implements RunningNode {
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
-    NodeRuntime(NodeComponents parts, Mailbox<Request> loop, Requests requests, MetricsCollector metrics, Host host) {
+    NodeRuntime(
+            NodeComponents parts,
+            Mailbox<Request> loop,
+            Requests requests,
+            MetricsCollector metrics,
+            Host host,
+            @Nullable ShardDirectory directory) {
         this.requests = requests;
         this.host = host;
         this.parts = parts;
         this.metrics = metrics;
         this.loop = loop;
-        this.administration = new Administrator(parts, loop);
+        RemoteSnapshots snapshots = new RemoteSnapshots(parts, loop, requests, host);
+        if (directory != null) {
+            snapshots.serve();
+        }
+        this.administration = new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots);
         this.health = parts.health();
     }
 

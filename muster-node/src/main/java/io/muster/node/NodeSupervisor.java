@@ -13,6 +13,7 @@ import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.AddressBook;
@@ -70,6 +71,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private @Nullable NodeComponents parts;
     private final FailureDetector failureDetector;
     private @Nullable GroupReconciler keeper;
+    private @Nullable ShardDirectory directory;
 
     NodeSupervisor(
             NodeContext context,
@@ -91,7 +93,8 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     }
 
     /** Told before the threads start; the keeper is null if no groups can be created. */
-    void begin(NodeComponents all, @Nullable GroupReconciler groups) {
+    void begin(NodeComponents all, @Nullable GroupReconciler groups, @Nullable ShardDirectory shards) {
+        directory = shards;
         parts = all;
         keeper = groups;
         peerAdmission.clockGuard().begin(all::voters, transport::send);
@@ -125,6 +128,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             transport.peers(book);
         }
         failureDetector.tick(now, this);
+        if (directory != null) {
+            directory.tick(now);
+        }
         if (keeper != null) {
             keeper.tick(now);
         }

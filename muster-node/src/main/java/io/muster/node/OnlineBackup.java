@@ -43,9 +43,13 @@ final class OnlineBackup {
     private final Mailbox<Request> loop;
     private final Duration timeout;
     private final long deadline;
+    private final RemoteSnapshots remote;
+    private final List<RemoteSnapshots.Borrowed> borrowed = new ArrayList<>();
+    private final Map<Backup.Part, RemoteSnapshots.Borrowed> remoteParts = new LinkedHashMap<>();
     private final Map<Backup.Part, SnapshotReader> readers = new LinkedHashMap<>();
 
-    OnlineBackup(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
+    OnlineBackup(NodeComponents parts, Mailbox<Request> loop, RemoteSnapshots remote, Duration timeout) {
+        this.remote = remote;
         this.parts = parts;
         this.loop = loop;
         this.timeout = timeout;
@@ -54,9 +58,22 @@ final class OnlineBackup {
 
     void snapshot(String group) {
         LocalGroup unit = parts.table().demand(group);
-        if (!take(List.of(unit))) {
-            throw GroupLifetime.deleted(group, null);
+        if (!unit.handle().isLocal()) {
+            throw refused(group, "it is placed on other nodes. Call one of them");
         }
+        if (!take(List.of(unit))) {
+            throw unit.handle().isLocal()
+                    ? GroupLifetime.deleted(group, null)
+                    : unit.driver().placement().notHere();
+        }
+    }
+
+    /** Opens a fresh snapshot of one group until {@link #release}. */
+    Map.Entry<Backup.Part, SnapshotReader> open(LocalGroup unit) {
+        if (!take(List.of(unit)) || !pin(unit)) {
+            throw unit.driver().placement().notHere();
+        }
+        return readers.entrySet().iterator().next();
     }
 
     Backup write(OutputStream out) {
@@ -64,10 +81,12 @@ final class OnlineBackup {
         try {
             while (!capture()) {
                 release();
-                pause("the groups created at run time were still changing or starting");
+                pause("groups were still changing or starting, or a shard had no known leader");
             }
             Instant now = parts.environment().clock().instant();
-            return BackupFormat.write(out, now, parts.config().node(), List.copyOf(readers.keySet()), this::copy);
+            List<Backup.Part> all = new ArrayList<>(readers.keySet());
+            all.addAll(remoteParts.keySet());
+            return BackupFormat.write(out, now, parts.config().node(), all, this::copy);
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(
                     BackupException.Reason.FAILED, "the backup is incomplete: " + e + ". Discard it and try again", e);
@@ -90,7 +109,27 @@ final class OnlineBackup {
                 return false;
             }
         }
-        return take(units) && units.stream().allMatch(this::pin) && (catalog == null || catalog.version() == version);
+        if (!borrow(units) || !take(units) || !units.stream().allMatch(this::pin)) {
+            return false;
+        }
+        borrowed.forEach(snapshot -> remoteParts.put(snapshot.part(remaining()), snapshot));
+        return catalog == null || catalog.version() == version;
+    }
+
+    /** Requests the shards that this node lacks and takes them off the list. Returns false if one has no leader. */
+    private boolean borrow(List<LocalGroup> units) {
+        long backup = remote.newBackup();
+        for (LocalGroup unit : List.copyOf(units)) {
+            if (!unit.handle().isLocal()) {
+                RemoteSnapshots.Borrowed snapshot = remote.borrow(backup, unit, remaining());
+                if (snapshot == null) {
+                    return false;
+                }
+                borrowed.add(snapshot);
+                units.remove(unit);
+            }
+        }
+        return true;
     }
 
     private boolean addCreated(GroupCatalog catalog, List<LocalGroup> units) {
@@ -139,7 +178,7 @@ final class OnlineBackup {
     private void await(LocalGroup unit, CompletableFuture<Boolean> done) {
         String name = unit.handle().name();
         while (!done.isDone()) {
-            if (!unit.equals(parts.groups().get(name))) {
+            if (!unit.equals(parts.groups().get(name)) || !unit.handle().isLocal()) {
                 throw GroupLifetime.deleted(name, null);
             }
             pause("the snapshot of group '" + name + "' was not complete");
@@ -196,6 +235,11 @@ final class OnlineBackup {
     }
 
     private void copy(Backup.Part part, OutputStream out) throws IOException {
+        RemoteSnapshots.Borrowed snapshot = remoteParts.get(part);
+        if (snapshot != null) {
+            snapshot.copy(part, out);
+            return;
+        }
         SnapshotReader reader = Objects.requireNonNull(readers.get(part));
         for (long at = 0; at < part.bytes(); at += SnapshotStore.CHUNK_BYTES_MAX) {
             requireRunning();
@@ -207,7 +251,10 @@ final class OnlineBackup {
         readers.remove(part);
     }
 
-    private void release() {
+    void release() {
+        borrowed.forEach(RemoteSnapshots.Borrowed::close);
+        borrowed.clear();
+        remoteParts.clear();
         readers.values().forEach(this::close);
         readers.clear();
     }

@@ -334,6 +334,11 @@ final class StartingNode implements RunningNode {
         }
 
         @Override
+        public boolean isLocal() {
+            return opened == null || real().isLocal();
+        }
+
+        @Override
         public CommandId newCommand() {
             return real().newCommand();
         }

@@ -115,9 +115,9 @@ public interface SnapshotStore extends AutoCloseable {
     Optional<SnapshotReader> read(int group, EntryId last);
 
     /**
-     * Deletes all snapshots and partial downloads of a deleted group. Open readers can still read to the end.
+     * Deletes all snapshots and partial downloads of a group. Open readers can still read to the end.
      *
-     * @param group the group id; no snapshot of it may be written during or after this call
+     * @param group the group id; no snapshot of it may be written during this call
      */
     void forget(int group);
 

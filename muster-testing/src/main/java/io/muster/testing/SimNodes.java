@@ -45,6 +45,8 @@ public final class SimNodes implements AutoCloseable {
     private final SimWorld world;
     private final Map<String, String> properties;
     private final Function<String, Map<String, CommandHandler>> groups;
+    private final Function<String, Map<String, String>> ofNode;
+    private final int founders;
     private final Consumer<MusterNode> onStart;
     private final Consumer<MusterNode> beforeStop;
     private final Map<String, MusterNode> started = new TreeMap<>();
@@ -56,6 +58,8 @@ public final class SimNodes implements AutoCloseable {
         });
         properties = Map.copyOf(builder.properties);
         groups = builder.groups;
+        ofNode = builder.ofNode;
+        founders = Math.min(builder.founders, builder.nodes);
         onStart = builder.onStart;
         beforeStop = builder.beforeStop;
     }
@@ -167,9 +171,24 @@ public final class SimNodes implements AutoCloseable {
      */
     public void restart(String id) {
         stop(id);
-        MusterNode node = PlainMachine.start(world, machine(id), properties, groups.apply(id));
+        Map<String, String> keys = new TreeMap<>(properties);
+        keys.putAll(ofNode.apply(id));
+        MusterNode node = PlainMachine.start(world, machine(id), founders, keys, groups.apply(id));
         started.put(id, node);
         onStart.accept(node);
+    }
+
+    /**
+     * Empties the data directory of a node that is down.
+     *
+     * @param id such as {@code n1}
+     * @throws IllegalStateException if it is running
+     */
+    public void wipe(String id) {
+        if (isRunning(id)) {
+            throw new IllegalStateException(id + " is running: stop or crash it first");
+        }
+        machine(id).data().wipe();
     }
 
     /**
@@ -342,6 +361,8 @@ public final class SimNodes implements AutoCloseable {
         private final long seed;
         private final Map<String, String> properties = new TreeMap<>();
         private int nodes = 3;
+        private int founders = NODES_MAX;
+        private Function<String, Map<String, String>> ofNode = id -> Map.of();
         private Function<String, Map<String, CommandHandler>> groups = id -> Map.of();
         private Consumer<MusterNode> onStart = node -> {};
         private Consumer<MusterNode> beforeStop = node -> {};
@@ -388,6 +409,31 @@ public final class SimNodes implements AutoCloseable {
         }
 
         /**
+         * Sets configuration keys of single nodes, which override those of all nodes.
+         *
+         * @param keys called with the node id at each start
+         * @return this builder
+         */
+        public Builder properties(Function<String, Map<String, String>> keys) {
+            ofNode = keys;
+            return this;
+        }
+
+        /**
+         * Starts only the first nodes, which bootstrap the cluster. The others join at their first {@link #restart}.
+         *
+         * @param count at least 1; all nodes by default
+         * @return this builder
+         */
+        public Builder founders(int count) {
+            if (count < 1) {
+                throw new IllegalArgumentException(count + " founders: a test cluster needs at least 1");
+            }
+            founders = count;
+            return this;
+        }
+
+        /**
          * Sets a hook that runs on the test's thread after each start of a node, before time advances.
          *
          * @param hook receives the new node
@@ -413,7 +459,7 @@ public final class SimNodes implements AutoCloseable {
         public SimNodes start() {
             SimNodes sim = new SimNodes(this);
             try {
-                sim.ids().forEach(sim::restart);
+                sim.ids().subList(0, sim.founders).forEach(sim::restart);
                 return sim;
             } catch (RuntimeException | Error e) {
                 sim.close();

@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public final class GroupHandle implements Group, AsyncReads {
     private final GroupLifetime lifetime;
     private final Supplier<UUID> cluster;
     private final Supplier<ClusterStatus> status;
+    private BooleanSupplier local = () -> true;
 
     public GroupHandle(
             GroupContext groupContext,
@@ -398,5 +400,15 @@ public final class GroupHandle implements Group, AsyncReads {
     @Override
     public ClusterStatus status() {
         return status.get();
+    }
+
+    /** Sets the answer of {@link #isLocal}, before the handle is shared. */
+    public void localWhile(BooleanSupplier holds) {
+        local = holds;
+    }
+
+    @Override
+    public boolean isLocal() {
+        return local.getAsBoolean();
     }
 }

@@ -61,6 +61,9 @@ public final class Readiness {
     @Nullable
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
         Reason reason = ofNode();
+        if (seen.remote() != null) {
+            return reason;
+        }
         String divergence = state.divergence();
         if (reason == null && divergence != null && state.isDiverged()) {
             reason = Reason.of(divergence);
@@ -136,7 +139,8 @@ public final class Readiness {
      * Otherwise a rolling upgrade that waits for readiness would never reach the next node.
      */
     boolean awaitsRelease(PublishedStatus seen) {
-        return seen.status().last() <= 1
+        return seen.remote() == null
+                && seen.status().last() <= 1
                 && seen.status()
                         .membership()
                         .electorate()

@@ -193,4 +193,9 @@ final class SessionGroup implements Group, AsyncReads {
     public ClusterStatus status() {
         return group.status();
     }
+
+    @Override
+    public boolean isLocal() {
+        return group.isLocal();
+    }
 }

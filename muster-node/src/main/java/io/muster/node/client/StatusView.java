@@ -8,6 +8,7 @@ import io.muster.duty.Worker;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.env.TickClock;
+import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberInfo;
@@ -83,6 +84,10 @@ public final class StatusView {
     /** Who leads, if that is sure: as {@link #leadingTerm} for this node, as {@link #quorum} for another. */
     @Nullable
     String leader(PublishedStatus seen, long now) {
+        LeaderReport remote = seen.remote();
+        if (remote != null) {
+            return failureDetector.alive(remote.leader()) ? context.nameOf(remote.leader()) : null;
+        }
         long leader = seen.status().leader();
         boolean sure = leader == self ? leadingTerm(seen, now) > 0 : quorum(seen, now);
         return sure ? context.nameOf(leader) : null;
@@ -95,7 +100,7 @@ public final class StatusView {
 
     /** All members that are in contact, this node included if it is one. */
     List<Member> inContact(PublishedStatus seen, long now) {
-        return members(seen.status(), now).stream()
+        return members(seen.status(), seen.status().membership(), now).stream()
                 .filter(member -> member.state() != Member.State.UNREACHABLE)
                 .toList();
     }
@@ -134,17 +139,20 @@ public final class StatusView {
         long contact = contactNanos(status, now);
         // a node that has failed leads nobody, though its replica did when it was last looked at
         boolean out = node.failure() != null;
+        LeaderReport remote = seen.remote();
+        String role = out && status.role() == Role.LEADER
+                ? Role.FOLLOWER.name()
+                : status.role().name();
+        String leader = out || status.leader() == 0 ? null : context.nameOf(status.leader());
         return new ClusterStatus(
                 config.node().id(),
                 config.node().clusterName(),
                 group,
                 phase(seen),
-                out && status.role() == Role.LEADER
-                        ? Role.FOLLOWER.name()
-                        : status.role().name(),
-                status.term(),
-                out || status.leader() == 0 ? null : context.nameOf(status.leader()),
-                members(status, now),
+                remote == null ? role : "REMOTE",
+                remote == null ? status.term() : remote.commit().term(),
+                remote == null ? leader : leader(seen, now),
+                members(status, remote == null ? status.membership() : remote.members(), now),
                 Math.max(status.commit(), digest.index()),
                 digest.index(),
                 Math.max(status.durable(), digest.index()),
@@ -179,15 +187,15 @@ public final class StatusView {
 
     private Phase phase(PublishedStatus seen) {
         Phase phase = node.phase();
-        return phase == Phase.RUNNING && !seen.recovered() ? Phase.RECOVERING : phase;
+        return phase == Phase.RUNNING && !seen.recovered() && seen.remote() == null ? Phase.RECOVERING : phase;
     }
 
-    private List<Member> members(Status status, long now) {
+    private List<Member> members(Status status, Membership membership, long now) {
         Map<Long, Status.PeerStatus> known = new HashMap<>();
         status.peers().forEach(peer -> known.put(peer.peer(), peer));
         boolean leads = status.role() == Role.LEADER;
         List<Member> members = new ArrayList<>();
-        for (Membership.Member each : status.membership().members()) {
+        for (Membership.Member each : membership.members()) {
             long key = each.key();
             Status.PeerStatus peer = known.get(key);
             String address = context.addressOf(key);

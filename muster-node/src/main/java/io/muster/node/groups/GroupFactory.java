@@ -34,6 +34,7 @@ import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.spi.CommandHandler;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the components of one group, before the event loop starts or on it.
@@ -113,13 +114,15 @@ public record GroupFactory(
                 random.nextLong() >>> 2,
                 lifetime);
         GroupDriver driver = new GroupDriver(groupContext, loop);
-        SnapshotMark snapshot = restored.snapshot();
-        if (snapshot != null) {
-            // before anything that the replica hands over
-            loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));
+        if (id > 0 && GroupIds.isPlaced(name, config())) {
+            state.rememberInitial();
+            driver.placement().enable();
         }
+        restore(id, state, restored.snapshot());
         GroupReads reads = new GroupReads(groupContext, driver.readLeases(), admission, loop.requests(), () -> {
-            GroupException gone = lifetime.gone(null);
+            GroupException gone = driver.placement().holds()
+                    ? lifetime.gone(null)
+                    : driver.placement().notHere();
             return gone != null
                     ? gone
                     : health.localReadRefusal(driver.snapshot().recovered());
@@ -131,8 +134,16 @@ public record GroupFactory(
             }
             return view.status(name, driver.snapshot(), state, environment.nanoTime());
         });
+        handle.localWhile(driver.placement()::holds);
         waiting.lookAt(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
+    }
+
+    /** The snapshot reaches the applier before anything that the replica hands over. */
+    private void restore(int id, GroupStateMachine state, @Nullable SnapshotMark snapshot) {
+        if (snapshot != null) {
+            loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));
+        }
     }
 
     private ReplicaConfig replicaConfig(int group) {

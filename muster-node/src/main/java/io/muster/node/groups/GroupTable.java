@@ -52,6 +52,13 @@ public final class GroupTable {
         return staticGroups;
     }
 
+    /** Returns the static groups that every member has: all but the placed shards. */
+    public List<LocalGroup> commonGroups() {
+        return staticGroups.values().stream()
+                .filter(group -> !group.driver().placement().placed())
+                .toList();
+    }
+
     public @Nullable GroupCatalog catalog() {
         return catalog;
     }

@@ -3,7 +3,6 @@ package io.muster.node.loop;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.ReadCall;
@@ -12,12 +11,12 @@ import io.muster.node.call.Request;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
 import io.muster.node.divergence.PeerMessage;
-import io.muster.node.env.StepObserver;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.LogTask;
 import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
@@ -34,6 +33,7 @@ import io.muster.raft.Message;
 import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.raft.Replica;
+import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
@@ -57,47 +57,9 @@ public final class GroupDriver {
     /** With more bytes than this before the state machine the next ones may wait for what comes of them. */
     private static final long APPLYING_MIN = 1 << 16;
 
-    /** Where effects go. */
-    interface Outlets {
-        /** Writes of this turn, in order. */
-        List<Write> unit();
-
-        /** Reads and writes of the log. */
-        Mailbox<LogTask> log();
-
-        /** Committed entries. */
-        Mailbox<ApplyTask> applier(int group);
-
-        /** Snapshots that others want, or have. */
-        Mailbox<SnapshotTask> snapshotWorker();
-
-        /** Pieces of a snapshot. */
-        Mailbox<SnapshotTask.Arrived> pieces();
-
-        /** Puts a message on the control lane. */
-        void send(Message message);
-
-        /** Ends this node's part in the cluster. */
-        void halt(String reason);
-
-        /** When a tick begins, in nanoseconds. */
-        long timeOf(long tick);
-
-        /** Time of this turn, in nanoseconds. */
-        long now();
-
-        /** Number of the present tick. */
-        long tick();
-
-        /** This group has a part in the present turn, and wants to finish it. */
-        void busy(GroupDriver group);
-    }
-
     private final GroupContext groupContext;
-    private final Outlets outlets;
-    private final Replica replica;
-    private final Effects effects = new Effects();
-    private final ReplicaSteps steps;
+    private final GroupOutlets outlets;
+    private final ReplicaPlacement placement;
     private final ProposalBatcher proposals;
     private final WriteRouter calls;
     private final ForwardedWriteReplies answers;
@@ -105,10 +67,16 @@ public final class GroupDriver {
     private final MembershipCoordinator coordinator;
     private final IdentityFence fence;
     private final LeadershipTracker leadership;
-    private final StatusPublisher publisher;
+
     private final ReadLeases readLeases = new ReadLeases();
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
+
+    // These four are replaced when a dropped replica makes room for an empty one.
+    private Replica replica;
+    private Effects effects;
+    private ReplicaSteps steps;
+    private volatile StatusPublisher publisher;
 
     private long now;
     private boolean changed = true;
@@ -117,11 +85,11 @@ public final class GroupDriver {
     /** Where it stands in the {@link GroupScheduler}. */
     int place;
 
-    public GroupDriver(GroupContext groupContext, Outlets outlets) {
+    public GroupDriver(GroupContext groupContext, GroupOutlets outlets) {
         this.groupContext = groupContext;
         this.outlets = outlets;
         this.timeOf = outlets::timeOf;
-        this.replica = new Replica(groupContext.config(), groupContext.restored());
+
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
@@ -130,7 +98,7 @@ public final class GroupDriver {
                 this::status,
                 proposals::batched,
                 groupContext.seed());
-        if (groupContext.name().startsWith("muster-shard-")) {
+        if (GroupIds.isShard(groupContext.name())) {
             // The leaders of shards are spread by weight.
             coordinator.ignorePriority();
         }
@@ -158,20 +126,54 @@ public final class GroupDriver {
         this.answers =
                 new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
         this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
+        this.placement = new ReplicaPlacement(groupContext, calls, coordinator);
         this.fence = new IdentityFence(
                 groupContext.id(),
                 groupContext.node().self(),
                 groupContext.node().peerAdmission(),
-                replica::members);
+                () -> replica.members(),
+                () -> placement.mayVote(replica));
         this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
-        this.publisher = new StatusPublisher(groupContext, leadership, replica.status());
-        this.steps = new ReplicaSteps(groupContext, replica, fence, effects);
+        open(groupContext.restored());
     }
 
-    /** Also an index that is not here yet, if the leader has told of it. */
+    private void open(Restored restored) {
+        replica = new Replica(groupContext.config(), restored);
+        effects = new Effects();
+        publisher = new StatusPublisher(
+                groupContext, leadership, replica.status(), restored.hardState().commit());
+        steps = new ReplicaSteps(groupContext, replica, fence, effects);
+    }
+
+    /** Gives the replica no further input, so that its log and state can be dropped. Writes are still forwarded. */
+    public void freeze() {
+        begin();
+        steps.freeze();
+        reads.close(placement.notHere());
+        publish();
+    }
+
+    /** Replaces the frozen replica with an empty one. */
+    public void reopen(Restored empty) {
+        begin();
+        open(empty);
+        announced(new Effect.Announce(Role.LEARNER, empty.hardState().term(), 0));
+        publish();
+    }
+
+    /** Takes the report of the leader of a placed shard, and returns false if a newer one is known. */
+    public boolean onReport(LeaderReport report) {
+        begin();
+        changed = true;
+        return placement.onReport(report, now);
+    }
+
     private long knownCommit() {
-        Status status = status();
-        return Math.max(status.commit(), status.leaderCommit());
+        return placement.knownCommit(status());
+    }
+
+    public ReplicaPlacement placement() {
+        return placement;
     }
 
     public int id() {
@@ -199,7 +201,7 @@ public final class GroupDriver {
 
     /** Requests a durable snapshot that includes an applied index. A deleted group takes none. */
     public void takeSnapshot(long index, CompletableFuture<Boolean> done) {
-        if (!groupContext.lifetime().over()) {
+        if (!groupContext.lifetime().over() && placement.holds()) {
             outlets.applier(id()).offer(new ApplyTask.Snapshot(id(), groupContext.state(), index, done));
         }
     }
@@ -228,10 +230,7 @@ public final class GroupDriver {
     }
 
     private void reading(long index) {
-        StepObserver observer = groupContext.environment().observer();
-        if (observer != null) {
-            observer.reading(groupContext.id(), index, groupContext.state().applied());
-        }
+        steps.reading(index, groupContext.state().applied());
     }
 
     void tick(long tick) {
@@ -294,6 +293,7 @@ public final class GroupDriver {
         begin();
         switch (request) {
             case WriteCall call -> calls.arrive(call, now);
+            case ReadCall call when !placement.holds() -> call.mayRun.settleFailure(placement.notHere());
             case ReadCall call -> reads.arrive(call, groupContext.state().applied(), status().commit());
             case Request.Run run -> run.task.run();
         }
@@ -344,7 +344,9 @@ public final class GroupDriver {
                 // a leader has other things to do, and is asked by name if nobody else has one
                 // Where replicas differ, only the leader's state may spread.
                 boolean declines = leadership.leads() || groupContext.state().divergence() != null;
-                if (groupContext.state().none() || groupContext.state().isDiverged() || (ask.seeks() && declines)) {
+                boolean lacks =
+                        groupContext.state().none() || groupContext.state().isDiverged() || steps.frozen();
+                if (lacks || (ask.seeks() && declines)) {
                     groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
                 } else {
                     outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
@@ -416,7 +418,10 @@ public final class GroupDriver {
 
     private void carryOut(Effect effect) {
         switch (effect) {
-            case Write write -> write(write);
+            case Write write -> {
+                leadership.onWrite(write);
+                outlets.unit().add(write);
+            }
             case Effect.Send send -> {
                 if (fence.says(send.message())) {
                     outlets.send(send.message());
@@ -456,20 +461,13 @@ public final class GroupDriver {
         }
     }
 
-    private void write(Write write) {
-        leadership.onWrite(write);
-        outlets.unit().add(write);
-    }
-
     private void announced(Effect.Announce next) {
         if (leadership.endsLeadership(next)) {
             proposals.leadershipEnded(lost);
         }
         leadership.onAnnounce(next);
-        boolean leads = next.role() == Role.LEADER;
-        calls.leaderIs(next.leader(), leads, now);
+        placement.onAnnounce(next, now);
         reads.leaderIs(next.leader(), now);
-        coordinator.leaderIs(next.leader(), leads);
     }
 
     public Status status() {
@@ -480,7 +478,8 @@ public final class GroupDriver {
         Status status = status();
         leadership.onCommit(status.commit());
         applying = status.backlog().applying();
-        publisher.publish(status, proposals.waiting(), steps.given(), now);
+        LeaderReport remote = placement.update(status, replica, steps.frozen(), now);
+        publisher.publish(status, remote, proposals.waiting(), steps.given(), now);
     }
 
     /** Records whether the group has a leader with a quorum. */

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * their effects, with one write batch for all groups. The loop blocks only in {@link Transport#poll}.
  */
 @ConfinedTo("loop")
-public final class NodeLoop implements Duty, Transport.Receiver, GroupDriver.Outlets {
+public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private static final int EVENTS = 1 << 20;
     private static final int RUNS = 64;
     private static final int HELD_MAX = 1 << 12;

@@ -1,6 +1,7 @@
 package io.muster.node.loop;
 
 import io.muster.raft.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a group as the event loop publishes it to other threads.
@@ -11,11 +12,19 @@ import io.muster.raft.Status;
  * @param lag how far the state is behind the leader's commits
  * @param proposals entries that this node proposed as leader and that are not applied yet
  * @param quorumContact tick of the last proof that a leader of any term has a quorum; negative if there was none
+ * @param remote null if this node serves the group from its own replica, otherwise what its leader has reported
  */
 public record PublishedStatus(
-        Status status, long leadingTerm, boolean recovered, ApplyLag.Seen lag, int proposals, long quorumContact) {
+        Status status,
+        long leadingTerm,
+        boolean recovered,
+        ApplyLag.Seen lag,
+        int proposals,
+        long quorumContact,
+        @Nullable LeaderReport remote) {
     /** The same of a node that has heard nobody after a tick, whatever the silence of its group had promised. */
     PublishedStatus heardUntil(long tick) {
-        return new PublishedStatus(status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick));
+        return new PublishedStatus(
+                status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick), remote);
     }
 }

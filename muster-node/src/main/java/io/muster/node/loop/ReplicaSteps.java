@@ -26,6 +26,7 @@ final class ReplicaSteps {
     // the newest tick that the replica was given
     private long given;
     private boolean begun;
+    private boolean frozen;
 
     /**
      * Has taken none yet.
@@ -63,7 +64,26 @@ final class ReplicaSteps {
         }
     }
 
+    /** Tells the observer that linearizable reads may run. */
+    void reading(long index, long applied) {
+        if (observer != null) {
+            observer.reading(group, index, applied);
+        }
+    }
+
+    /** Discards all further input. */
+    void freeze() {
+        frozen = true;
+    }
+
+    boolean frozen() {
+        return frozen;
+    }
+
     private void give(Input input) {
+        if (frozen) {
+            return;
+        }
         // the first step is a tick, which makes log and snapshot agree
         Input news = begun ? fence.takeDisowned() : null;
         begun = true;

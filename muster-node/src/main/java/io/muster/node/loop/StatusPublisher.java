@@ -6,6 +6,7 @@ import io.muster.node.membership.MembershipEvents;
 import io.muster.raft.Membership;
 import io.muster.raft.Status;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes the status of one group to other threads, with the membership and quorum events that follow from it. */
 @ConfinedTo("loop")
@@ -13,17 +14,19 @@ final class StatusPublisher {
     private final GroupContext group;
     private final LeadershipTracker leadership;
     private final String self;
+    private final long recoveredAt;
     private final MembershipEvents membershipEvents;
     private final ApplyLag lag = new ApplyLag();
     private volatile PublishedStatus published;
     private boolean quorum;
 
-    StatusPublisher(GroupContext group, LeadershipTracker leadership, Status initial) {
+    StatusPublisher(GroupContext group, LeadershipTracker leadership, Status initial, long recoveredAt) {
+        this.recoveredAt = recoveredAt;
         this.group = group;
         this.leadership = leadership;
         this.self = group.node().config().node().id();
         this.membershipEvents = new MembershipEvents(group.name(), self, initial.membership());
-        this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1);
+        this.published = new PublishedStatus(initial, 0, false, ApplyLag.Seen.NOTHING, 0, -1, null);
     }
 
     /** The latest status; on any thread. */
@@ -47,12 +50,12 @@ final class StatusPublisher {
      * @param proposals entries that this node proposed and has not applied yet
      * @param tick the latest tick that the replica has seen
      */
-    void publish(Status status, int proposals, long tick, long now) {
+    void publish(Status status, @Nullable LeaderReport remote, int proposals, long tick, long now) {
         long applied = group.state().applied();
         boolean current = group.state().term() == status.term();
         lag.heard(status.quorumContact(), status.leaderCommit(), current);
         ApplyLag.Seen behind = lag.look(applied, status.leaderCommit(), current, now);
-        boolean recovered = applied >= group.restored().hardState().commit();
+        boolean recovered = applied >= recoveredAt;
         List<ClusterEvent> events = membershipEvents.since(status);
         if (!events.isEmpty()) {
             events.forEach(group.events()::publish);
@@ -64,12 +67,13 @@ final class StatusPublisher {
         }
         // The last contact of a quiescent group lies in the future. Once the group wakes, contact lasted until now.
         long contact = Math.max(Math.min(published.quorumContact(), tick), status.quorumContact());
-        published = new PublishedStatus(status, leadership.acquiredTerm(), recovered, behind, proposals, contact);
+        published =
+                new PublishedStatus(status, leadership.acquiredTerm(), recovered, behind, proposals, contact, remote);
     }
 
     /** Publishes an event if the group has gained or lost a leader with a quorum. */
     void onQuorum(boolean has, long tick) {
-        if (has == quorum) {
+        if (has == quorum || published.remote() != null) {
             return;
         }
         quorum = has;

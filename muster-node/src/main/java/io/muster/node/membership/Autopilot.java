@@ -31,6 +31,7 @@ final class Autopilot {
     private long news;
     // whether it depends on more than that, too
     private boolean pending;
+    private boolean keepsMembers;
     // when members are named that have introduced themselves, though others have not
     private long nameAt;
     private boolean naming;
@@ -52,7 +53,7 @@ final class Autopilot {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.news() == news;
         boolean patient = !naming || nameAt - now > 0;
-        List<Membership.Change> gone = dead.due(seen, now);
+        List<Membership.Change> gone = keepsMembers ? List.of() : dead.due(seen, now);
         if (seen.membershipIndex() > seen.commit()) {
             return List.of();
         }
@@ -163,7 +164,7 @@ final class Autopilot {
         for (JoinRequests.Claim claim : node.peerAdmission().claims().all()) {
             long key = NodeKey.of(claim.id());
             Membership.Member member = group.member(key);
-            if (member == null && claim.joins()) {
+            if (member == null && claim.joins() && !keepsMembers) {
                 MemberInfo next =
                         new MemberInfo(claim.id(), claim.address(), claim.data(), claim.votes(), claim.witness());
                 due.add(new Membership.Change(key, Standing.LEARNER, next.encode()));
@@ -208,5 +209,10 @@ final class Autopilot {
             }
         }
         return all;
+    }
+
+    /** Stops the admission of joining nodes and the removal of dead ones. */
+    void keepMembers() {
+        keepsMembers = true;
     }
 }

@@ -10,6 +10,7 @@ import io.muster.raft.Message;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class IdentityFence {
     private final long self;
     private final PeerAdmission others;
     private final Supplier<Membership> newest;
+    private final BooleanSupplier complete;
     // what was looked at last
     private Membership known = Membership.NONE;
     private long news = -1;
@@ -40,6 +42,13 @@ public final class IdentityFence {
      *     third one for ever
      */
     public IdentityFence(int group, long self, PeerAdmission others, Supplier<Membership> newest) {
+        this(group, self, others, newest, () -> true);
+    }
+
+    /** Creates a fence that also keeps this node out of elections while its log is not {@code complete}. */
+    public IdentityFence(
+            int group, long self, PeerAdmission others, Supplier<Membership> newest, BooleanSupplier complete) {
+        this.complete = complete;
         this.group = group;
         this.self = self;
         this.others = others;
@@ -99,6 +108,9 @@ public final class IdentityFence {
     }
 
     private boolean knows(long key) {
+        if (key == self && !complete.getAsBoolean()) {
+            return false;
+        }
         Membership now = newest.get();
         long latest = others.news();
         // nearly always the very same one

@@ -89,6 +89,11 @@ public final class MembershipCoordinator {
         followsPriority = false;
     }
 
+    /** Leaves adding and removing members to requests: the leader admits no joining node and removes no dead one. */
+    public void keepMembers() {
+        autopilot.keepMembers();
+    }
+
     public LeaderPlacement placement() {
         return placement;
     }

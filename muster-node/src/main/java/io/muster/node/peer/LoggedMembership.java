@@ -83,7 +83,7 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> st
     /** How many vote in the group that has the most; 0 if a node has no vote in one of them. */
     int voters(long self) {
         int most = 0;
-        for (Status each : groups.get()) {
+        for (Status each : staticGroups.get()) {
             VoterSet voters = each.membership().electorate().voters();
             if (!voters.contains(self)) {
                 return 0;

@@ -8,6 +8,8 @@ import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.wire.Call;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +121,15 @@ final class SnapshotSender {
     void tidy(long nowNanos) {
         while (!lent.isEmpty() && nowNanos - lent.firstEntry().getValue().usedAt >= KEEP_NANOS) {
             lent.pollFirstEntry().getValue().reader.close();
+        }
+    }
+
+    /** Releases the snapshots of a group, so that they can be deleted. */
+    void forget(int group) {
+        for (Key key : List.copyOf(lent.keySet())) {
+            if (key.group == group) {
+                Objects.requireNonNull(lent.remove(key)).reader.close();
+            }
         }
     }
 

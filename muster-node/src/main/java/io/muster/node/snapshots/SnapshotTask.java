@@ -116,8 +116,15 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
     public static final class Forget extends SnapshotTask {
         final int group;
 
+        final Runnable then;
+
         public Forget(int group) {
+            this(group, () -> {});
+        }
+
+        public Forget(int group, Runnable then) {
             this.group = group;
+            this.then = then;
         }
     }
 

@@ -154,7 +154,10 @@ public final class SnapshotWorker implements Duty {
                     notTaken(save.group, save.mark, save.due, e);
                 }
             }
-            case SnapshotTask.Forget gone -> forget(gone.group);
+            case SnapshotTask.Forget gone -> {
+                forget(gone.group);
+                gone.then.run();
+            }
             case SnapshotTask.Head head -> write(head.group, head.mark);
             case SnapshotTask.Finish finish -> finish(finish.group, finish.mark, finish.due, finish.written, to -> {});
             case SnapshotTask.Connected connected -> {
@@ -193,6 +196,7 @@ public final class SnapshotWorker implements Duty {
         }
         offers.remove(group);
         search.forget(group);
+        source.forget(group);
         store.forget(group);
     }
 

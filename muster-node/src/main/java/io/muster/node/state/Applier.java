@@ -121,7 +121,12 @@ public final class Applier implements Duty {
             }
             case ApplyTask.Snapshot request -> snapshots.request(request);
             case ApplyTask.Restore restore -> restore(restore);
-            case ApplyTask.Forget gone -> snapshots.forget(gone.group);
+            case ApplyTask.Forget gone -> {
+                if (gone.emptied != null) {
+                    gone.state.empty();
+                }
+                snapshots.forget(gone.group, gone.emptied == null ? () -> {} : gone.emptied);
+            }
         }
     }
 

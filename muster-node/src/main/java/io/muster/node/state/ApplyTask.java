@@ -47,10 +47,18 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** The group is no more. */
+    /** The group is deleted, or this node drops its replica. */
     public static final class Forget extends ApplyTask {
+        /** For a dropped replica: runs when its state is empty and its snapshots are deleted. */
+        final @Nullable Runnable emptied;
+
         public Forget(int group, GroupStateMachine state) {
+            this(group, state, null);
+        }
+
+        public Forget(int group, GroupStateMachine state, @Nullable Runnable emptied) {
             super(group, state);
+            this.emptied = emptied;
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.node.state;
 import io.muster.ApplyHaltedException;
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus.Phase;
+import io.muster.GroupException;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
@@ -25,9 +26,12 @@ import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import io.muster.spi.Tracer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +61,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long leapt;
+    private byte[] initial = {};
+    // The state had reached this index before it was emptied, and a read may have been promised as much.
+    private long readableFrom;
     private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
     // why the state is of no use any more: an apply or a restore that has failed has left it half done
@@ -287,6 +294,45 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         notices.reset(applied);
     }
 
+    /** Returns the refusal of a call that needs a replica of a shard that is placed on other nodes. */
+    public static GroupException notHere(String group) {
+        return new GroupException(
+                GroupException.Reason.NOT_HERE, group, "this node holds no replica: call a node that does", null);
+    }
+
+    /** Remembers the handler's state for {@link #empty}; before the first entry. */
+    public void rememberInitial() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            handler.save(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        initial = out.toByteArray();
+    }
+
+    /** Returns to the state before the first entry. Applier only. */
+    void empty() {
+        lock.writeLock().lock();
+        try {
+            handler.load(new ByteArrayInputStream(initial));
+            readableFrom = Math.max(readableFrom, applied);
+            state = new ReplicatedState(group, handler);
+            last = EntryId.ZERO;
+            members = Payload.EMPTY;
+            leapt = 0;
+            if (detector != null) {
+                detector.onRestored(0);
+            }
+            publish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            lock.writeLock().unlock();
+        }
+        notices.reset(0);
+    }
+
     /** A newer build may have written it: then this one stops there, as at a command that it does not know. */
     private ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
         try {
@@ -325,6 +371,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         try {
             if (spoilt != null) {
                 throw new ApplyHaltedException(applied + 1, spoilt, null);
+            }
+            if (applied < readableFrom) {
+                throw notHere(group);
             }
             if (isDiverged()) {
                 throw new NotReadyException(Phase.RECOVERING, String.valueOf(divergence()), null);

@@ -81,6 +81,8 @@ public final class SnapshotScheduler {
         }
     }
 
+    private record Gone(int group, Runnable then) {}
+
     private final SnapshotStore store;
     private final MusterConfig.Snapshots config;
     private final Mailbox<SnapshotTask> snapshotWorker;
@@ -93,7 +95,7 @@ public final class SnapshotScheduler {
 
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
     /** Groups that are no more, and that the courier has not heard of. */
-    private final ArrayDeque<Integer> gone = new ArrayDeque<>();
+    private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
     /** At most one per group and waiting caller. */
     private final List<ApplyTask.Snapshot> requests = new ArrayList<>();
@@ -170,10 +172,10 @@ public final class SnapshotScheduler {
     }
 
     /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
-    void forget(int group) {
+    void forget(int group, Runnable then) {
         requests.removeIf(request -> request.group == group);
         groups.remove(group);
-        gone.addLast(group);
+        gone.addLast(new Gone(group, then));
     }
 
     /**
@@ -182,7 +184,8 @@ public final class SnapshotScheduler {
      * @return whether a snapshot is due that has to wait until the courier is done with the last one
      */
     boolean look(long now) {
-        while (!gone.isEmpty() && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst()))) {
+        while (!gone.isEmpty()
+                && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst().group, gone.getFirst().then))) {
             gone.removeFirst();
         }
         if (hasRequests()) {

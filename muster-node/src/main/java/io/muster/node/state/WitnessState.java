@@ -57,6 +57,12 @@ public final class WitnessState extends GroupStateMachine {
     }
 
     @Override
+    void empty() {
+        members = Payload.EMPTY;
+        reached(EntryId.ZERO);
+    }
+
+    @Override
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
     }

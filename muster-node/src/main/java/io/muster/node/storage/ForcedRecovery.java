@@ -2,6 +2,7 @@ package io.muster.node.storage;
 
 import io.muster.DataDirectory.Kept;
 import io.muster.DataDirectory.NewCluster;
+import io.muster.DeploymentRejectedException;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;
 import io.muster.log.LogIdentity;
@@ -122,6 +123,12 @@ public final class ForcedRecovery {
             if (metadata.metadata().witness()) {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' is a witness and holds no state: take the data of another node");
+            }
+            long missing = ReplicaFloors.read(device).missing(log);
+            if (missing > 0) {
+                throw new DeploymentRejectedException(List.of("MUSTER-0933 '" + owner.nodeId() + "' lacks " + missing
+                        + " shards that are placed on other nodes, so a cluster made of its data would lose them:"
+                        + " bring the other nodes back, or restore a backup"));
             }
             NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null, () -> {});
             SortedSet<Integer> groups = log.groups();

@@ -1,6 +1,8 @@
 package io.muster.node.storage;
 
+import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -8,6 +10,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -53,5 +58,36 @@ public final class GroupIds {
         CRC32C crc = new CRC32C();
         crc.update(name.getBytes(StandardCharsets.UTF_8));
         return RESERVED + (int) (crc.getValue() % (Integer.MAX_VALUE - RESERVED)) + 1;
+    }
+
+    /** Returns whether a group is a shard of entities and workflows. */
+    public static boolean isShard(String name) {
+        return name.startsWith("muster-shard-");
+    }
+
+    /** Returns whether a group may live on some nodes only. */
+    public static boolean isPlaced(String name, MusterConfig config) {
+        return isShard(name)
+                && config.text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"));
+    }
+
+    /**
+     * Returns the ids of the placed shards.
+     *
+     * @throws DeploymentRejectedException if no other group lists the members of the cluster
+     */
+    public static Set<Integer> placed(Map<String, Integer> ids, MusterConfig config) {
+        Set<Integer> placed = new TreeSet<>(ids.values());
+        ids.forEach((name, id) -> {
+            if (!isPlaced(name, config)) {
+                placed.remove(id);
+            }
+        });
+        if (placed.size() == ids.size()) {
+            throw new DeploymentRejectedException(List.of(
+                    "MUSTER-0932 muster.placement.enabled: this node has only shards, and placement needs a group"
+                            + " that is on every node: add one, with CommandHandler.NONE if it has no state"));
+        }
+        return placed;
     }
 }

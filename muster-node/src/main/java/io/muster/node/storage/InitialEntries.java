@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +26,25 @@ import org.jspecify.annotations.Nullable;
  * @param log open and read
  * @param snapshots of the same node
  * @param groups ids of the groups of the application
+ * @param placed those of them that may live on some nodes only, and so say nothing about the members of the cluster
  */
-record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups) {
+record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups, Set<Integer> placed) {
+    InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups) {
+        this(log, snapshots, groups, Set.of());
+    }
+
+    private Stream<Integer> common() {
+        return groups.stream().filter(group -> !placed.contains(group));
+    }
+
     /**
      * Whether every group that is here already names a node by these data, in a configuration that is committed for all
      * that is durable here.
      */
     boolean name(long key, long data) {
         Set<Integer> known = log.groups();
-        return groups.stream().anyMatch(known::contains)
-                && groups.stream().filter(known::contains).allMatch(group -> {
+        return common().anyMatch(known::contains)
+                && common().filter(known::contains).allMatch(group -> {
                     Membership members = committed(restored(group));
                     Membership.Member member = members == null ? null : members.member(key);
                     return member != null && MemberInfo.of(member).data() == data;
@@ -43,8 +53,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
 
     /** By which data a node is known that has the only vote; empty if it has not, or is not known by any. */
     Optional<Long> dataOfOnlyVoter(long key) {
-        return groups.stream()
-                .map(group -> newest(restored(group)))
+        return common().map(group -> newest(restored(group)))
                 .filter(members -> members != null && members.electorate().isOnly(key))
                 .map(members -> MemberInfo.of(Objects.requireNonNull(members.member(key)))
                         .data())
@@ -81,7 +90,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     private @Nullable InitialVoters present() {
-        for (int group : groups) {
+        for (int group : common().toList()) {
             Membership members = newest(restored(group));
             if (members != null) {
                 return InitialVoters.of(members);

@@ -59,6 +59,18 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
+    /** A change that uses the log directly. It is repeated while the disk is full. */
+    public static final class Change extends LogTask {
+        final Runnable change;
+        /** Runs when the change is durable. */
+        final Runnable then;
+
+        public Change(Runnable change, Runnable then) {
+            this.change = change;
+            this.then = then;
+        }
+    }
+
     /** Entries that are no longer in memory. */
     public static final class Fetch extends LogTask {
         final int group;

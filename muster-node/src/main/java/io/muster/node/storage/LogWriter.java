@@ -137,6 +137,10 @@ public final class LogWriter implements Duty {
                 apart(() -> log.forget(gone.group), gone.then, nowNanos);
                 return;
             }
+            if (first instanceof LogTask.Change task) {
+                apart(task.change, task.then, nowNanos);
+                return;
+            }
             if (first instanceof LogTask.Open begin) {
                 List<Write> writes = begin.writes();
                 apart(() -> log.write(writes), begin.then, nowNanos);

@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -119,6 +120,17 @@ public record NodeStorage(
             Collection<Integer> groups,
             NodeEnvironment environment,
             Storage storage) {
+        return open(config, origin, groups, Set.of(), environment, storage);
+    }
+
+    /** Opens the data directory of a node on which some of the groups are {@code placed} shards. */
+    public static NodeStorage open(
+            MusterConfig config,
+            Origin origin,
+            Collection<Integer> groups,
+            Set<Integer> placed,
+            NodeEnvironment environment,
+            Storage storage) {
         Path directory = config.storage().dataDirectory();
         NodeMetadata fresh = NodeMetadata.fresh(environment.random().nextLong() | 1, origin.initialVoters() == null);
         if (directory == null) {
@@ -155,7 +167,7 @@ public record NodeStorage(
             NodeMetadataFile metadata = NodeMetadataFile.open(device, fresh);
             RandomGenerator random = environment.random();
             LogOpener choice = new LogOpener(config, storage, directory, device, random, environment.clock());
-            return open(origin, groups, new Opened(release, disk, metadata, choice), environment);
+            return open(origin, groups, placed, new Opened(release, disk, metadata, choice), environment);
         } catch (RuntimeException e) {
             release.run();
             throw translated(e);
@@ -225,7 +237,11 @@ public record NodeStorage(
     }
 
     private static NodeStorage open(
-            Origin origin, Collection<Integer> groups, Opened directory, NodeEnvironment environment) {
+            Origin origin,
+            Collection<Integer> groups,
+            Set<Integer> placed,
+            Opened directory,
+            NodeEnvironment environment) {
         LogDevice device = directory.choice.device();
         String id = directory.choice.config().node().id();
         ClusterId computed = origin.cluster();
@@ -242,10 +258,10 @@ public record NodeStorage(
             snapshots = brought.orElseGet(() -> snapshotFiles(owner, device));
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
             // of all groups: one that the application has only now has no entries yet
-            boolean empty = log.groups().stream()
-                    .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
-            InitialEntries first = new InitialEntries(log, snapshots, groups);
+            boolean empty = isEmpty(log);
+            InitialEntries first = new InitialEntries(log, snapshots, groups, placed);
             NodeMetadata metadata = judged(directory.metadata.metadata(), empty, first, id);
+            ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
             if (metadata.resident() && !directory.metadata.metadata().resident()) {
                 // durable before a group begins by it
                 directory.metadata.write(metadata);
@@ -284,6 +300,11 @@ public record NodeStorage(
             log.close();
             throw e;
         }
+    }
+
+    private static boolean isEmpty(LogStore log) {
+        return log.groups().stream()
+                .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
     }
 
     /** What a diary has to say beside this log. */

@@ -10,6 +10,7 @@ import io.muster.service.Services;
 import io.muster.service.base.Names;
 import io.muster.service.management.NodeInfo;
 import io.muster.service.management.NodeLoad;
+import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
 import java.time.Duration;
@@ -37,7 +38,31 @@ final class ClusterRoutes {
     }
 
     List<Route> routes() {
-        return Stream.concat(clusterRoutes().stream(), nodeRoutes().stream()).toList();
+        return Stream.of(clusterRoutes(), nodeRoutes(), placementRoutes())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<Route> placementRoutes() {
+        return List.of(
+                Route.get(
+                        "placement",
+                        "",
+                        "Shows which nodes hold which shards.",
+                        PlacementStatus.class,
+                        in -> services.runsShards()
+                                ? services.sharding().placement()
+                                : new PlacementStatus(false, true, Optional.empty(), List.of(), List.of())),
+                Route.change(
+                        "placement/drain",
+                        "node!",
+                        "Starts to move all shards off a member, until it restarts.",
+                        in -> services.sharding().setDraining(in.text("node"), true)),
+                Route.change(
+                        "placement/resume",
+                        "node!",
+                        "Lets a drained member take shards again.",
+                        in -> services.sharding().setDraining(in.text("node"), false)));
     }
 
     private List<Route> clusterRoutes() {
@@ -175,7 +200,10 @@ final class ClusterRoutes {
 
     private void snapshot(Arguments in) {
         long deadline = node.host().nanoTime() + in.timeout().toNanos();
-        for (String group : in.text("group").isEmpty() ? node.groups() : List.of(group(in))) {
+        List<String> held = node.groups().stream()
+                .filter(name -> node.group(name).isLocal())
+                .toList();
+        for (String group : in.text("group").isEmpty() ? held : List.of(group(in))) {
             node.administration().snapshot(group, left(deadline));
         }
     }

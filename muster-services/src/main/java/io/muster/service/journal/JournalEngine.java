@@ -14,6 +14,7 @@ import io.muster.service.flow.WorkflowEngine;
 import io.muster.service.flow.WorkflowType;
 import io.muster.service.shard.PartClient;
 import io.muster.service.shard.ShardId;
+import io.muster.service.shard.ShardQuery;
 import io.muster.service.sql.SqlSteps;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +56,7 @@ final class JournalEngine implements WorkflowEngine {
         this.permits = new ActivityPermits(client.node().host());
         this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
         this.verifier = new Verifier(this, client.node());
+        JournalQueries.ALL.forEach(client::serve);
     }
 
     WorkflowCatalog catalog() {
@@ -95,12 +96,8 @@ final class JournalEngine implements WorkflowEngine {
         return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
     }
 
-    <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<JournalTables, T> query) {
-        return client.read(shard, level, state -> query.apply(state.tables()));
-    }
-
-    private @Nullable Execution execution(RunKey key, ShardId shard, Consistency level) {
-        return this.<@Nullable Execution>read(shard, level, tables -> tables.executions.find(key));
+    <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
+        return client.read(shard, level, query, argument);
     }
 
     private JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
@@ -122,11 +119,11 @@ final class JournalEngine implements WorkflowEngine {
         try {
             client.checkRoom(shard, bytes);
         } catch (OverloadedException full) {
-            if (read(shard, Consistency.LOCAL, tables -> tables.firstDroppable() != null)) {
+            if (read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
                 client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
             }
             // This replica may be behind.
-            read(shard, Consistency.LINEARIZABLE, tables -> true);
+            read(shard, Consistency.LINEARIZABLE, JournalQueries.DROPPABLE, true);
             client.checkRoom(shard, bytes);
         }
     }
@@ -138,7 +135,7 @@ final class JournalEngine implements WorkflowEngine {
         try {
             makeRoom(shard, input.size() + ROW_BYTES);
         } catch (OverloadedException full) {
-            if (execution(key, shard, Consistency.LOCAL) == null) {
+            if (read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null) {
                 throw full;
             }
         }
@@ -153,8 +150,7 @@ final class JournalEngine implements WorkflowEngine {
     @Override
     public Optional<Snapshot> find(String type, String name) {
         RunKey key = new RunKey(type, name);
-        return Optional.ofNullable(
-                this.<@Nullable Snapshot>read(shard(key), Consistency.LINEARIZABLE, tables -> tables.snapshot(key)));
+        return Optional.ofNullable(read(shard(key), Consistency.LINEARIZABLE, JournalQueries.FIND, key));
     }
 
     @Override
@@ -164,24 +160,18 @@ final class JournalEngine implements WorkflowEngine {
         if (first.info().state().closed() || !limit.isPositive()) {
             return first;
         }
-        Optional<Snapshot> closed = client.<Snapshot>await(shard(key), key, limit, state -> {
-            Execution run = state.tables().executions.find(key);
-            return run != null && run.state().closed() ? state.tables().snapshot(key) : null;
-        });
+        Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, limit);
         return closed.or(() -> find(type, name)).orElseThrow(() -> Refusals.unknown(type, name));
     }
 
     @Override
     public List<HistoryEntry> history(String type, String name) {
         RunKey key = new RunKey(type, name);
-        JournalTables.Copy copy = this.<JournalTables.@Nullable Copy>read(
-                shard(key), Consistency.LINEARIZABLE, tables -> tables.copy(key));
-        if (copy == null) {
+        JournalQueries.History history = read(shard(key), Consistency.LINEARIZABLE, JournalQueries.HISTORY, key);
+        if (history == null) {
             throw Refusals.unknown(type, name);
         }
-        return copy.slots().entrySet().stream()
-                .map(slot -> slot.getValue().entry(slot.getKey()))
-                .toList();
+        return List.copyOf(history.entries());
     }
 
     /**
@@ -195,10 +185,10 @@ final class JournalEngine implements WorkflowEngine {
         Host host = client.node().host();
         long deadline = Waits.deadline(host, client.options().timeout());
         for (int round = 0; round == 0 || Waits.left(host, deadline).isPositive(); round++) {
-            Execution run = admit(key, shard, signal, value);
+            UUID runId = admit(key, shard, signal, value);
             WriteOptions options = client.options();
             if (idempotencyKey != null) {
-                String text = run.origin().runId() + "/" + round + "/" + idempotencyKey;
+                String text = runId + "/" + round + "/" + idempotencyKey;
                 byte[] scoped = Payloads.sha256(text.getBytes(StandardCharsets.UTF_8));
                 options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
             }
@@ -210,20 +200,21 @@ final class JournalEngine implements WorkflowEngine {
         throw Refusals.tooManySignals(type, name);
     }
 
-    /** Refuses a signal that has no room, without a write. */
-    private Execution admit(RunKey key, ShardId shard, String signal, Bytes value) {
-        Execution run = execution(key, shard, Consistency.LINEARIZABLE);
-        if (run == null) {
+    /** Refuses a signal that has no room, without a write. Returns the id of the run. */
+    private UUID admit(RunKey key, ShardId shard, String signal, Bytes value) {
+        JournalQueries.SignalRoom room = read(
+                shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, new JournalQueries.SignalTo(key, signal));
+        if (room == null) {
             throw Refusals.unknown(key.type(), key.key());
         }
         // A signal that is awaited lets accepted work finish, so no bound applies to it.
-        if (!run.state().closed() && !read(shard, Consistency.LOCAL, tables -> tables.awaits(run, signal))) {
-            if (read(shard, Consistency.LOCAL, tables -> tables.unread(key).size()) >= JournalTables.SIGNALS_MAX) {
+        if (room.bounded()) {
+            if (room.unread() >= JournalTables.SIGNALS_MAX) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
             makeRoom(shard, value.size() + ROW_BYTES);
         }
-        return run;
+        return room.runId();
     }
 
     @Override
@@ -249,9 +240,10 @@ final class JournalEngine implements WorkflowEngine {
         Pages.Position last = Pages.after(query.cursor());
         RunKey after = new RunKey(last.type(), last.key());
         int limit = query.limit();
+        JournalQueries.Page page = new JournalQueries.Page(query, after, limit + 1);
         Stream<WorkflowInfo> found = shards().stream()
-                .flatMap(shard ->
-                        read(shard, Consistency.LINEARIZABLE, tables -> tables.page(query, after, limit + 1)).stream());
+                .map(shard -> Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.PAGE, page)))
+                .flatMap(infos -> infos.infos().stream());
         return Pages.first(found, limit, false);
     }
 

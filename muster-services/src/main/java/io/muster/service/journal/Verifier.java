@@ -16,6 +16,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -116,9 +117,10 @@ final class Verifier {
     private void replayAll(List<WorkflowState> states, Consumer<WorkflowMismatch> report) {
         for (ShardId shard : engine.shards()) {
             // One read for all states, so that an execution that changes its state is not missed.
-            for (RunKey key : engine.read(shard, Consistency.LINEARIZABLE, tables -> tables.keys(states))) {
-                JournalTables.Copy copy =
-                        engine.<JournalTables.@Nullable Copy>read(shard, Consistency.LOCAL, tables -> tables.copy(key));
+            JournalQueries.Keys open = engine.read(
+                    shard, Consistency.LINEARIZABLE, JournalQueries.KEYS, new JournalQueries.States(states));
+            for (RunKey key : Objects.requireNonNull(open).keys()) {
+                JournalTables.Copy copy = engine.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
                 String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy);
                 if (copy != null && difference != null) {
                     report.accept(new WorkflowMismatch(

@@ -9,6 +9,7 @@ import io.muster.service.json.Json;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
@@ -270,6 +271,16 @@ public final class ManagementClient implements AutoCloseable {
     /** {@return all shards} */
     public List<ShardStatus> shards() {
         return endpoints.list(ShardStatus.class, "shards");
+    }
+
+    /** {@return which nodes hold which shards} */
+    public PlacementStatus placement() {
+        return endpoints.get(PlacementStatus.class, "placement");
+    }
+
+    /** Makes a member give its shards to other nodes, or take shards again, until it restarts. Does not wait. */
+    public void setDraining(String node, boolean draining) {
+        endpoints.post(draining ? "placement/drain" : "placement/resume", "node", node);
     }
 
     /** Returns a page of workflow executions. */

@@ -41,6 +41,8 @@ public final class EntityModule implements ServiceModule {
     @Override
     public void start(MusterNode node) {
         PartClient<Inboxes, InboxCommand, Inboxes.Receipt> client = shards.client(Inboxes.PART);
+        client.serve(InboxQueries.MESSAGES);
+        client.serve(InboxQueries.ENDING);
         EntityRegistry registry = new EntityRegistry();
         service = new EntityService(client, registry);
         shards.lead(Inboxes.PART, leader -> {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterEntities} on one node. */
@@ -106,16 +106,17 @@ final class EntityService implements ClusterEntities {
         List<StoredMessage> page = new ArrayList<>();
         for (ShardId shard : shards.layout().all()) {
             if (page.size() < limit && (from == null || shard.compareTo(from) >= 0)) {
-                page.addAll(list(shard, state, shard.equals(from) ? after : "", message -> true, limit - page.size()));
+                page.addAll(list(shard, state, shard.equals(from) ? after : "", null, limit - page.size()));
             }
         }
         return page;
     }
 
     private List<StoredMessage> list(
-            ShardId shard, StoredMessage.State state, String after, Predicate<Inboxes.Message> filter, int limit) {
-        return shards
-                .read(shard, Consistency.LINEARIZABLE, inboxes -> inboxes.list(state, after, filter, limit))
+            ShardId shard, StoredMessage.State state, String after, @Nullable Address to, int limit) {
+        InboxQueries.Page page = new InboxQueries.Page(state, after, to, limit);
+        return Objects.requireNonNull(shards.read(shard, Consistency.LINEARIZABLE, InboxQueries.MESSAGES, page))
+                .messages()
                 .stream()
                 .map(message -> new StoredMessage(
                         message.id(),
@@ -186,12 +187,7 @@ final class EntityService implements ClusterEntities {
         @Override
         public List<StoredMessage> deadLetters(String id) {
             Address address = address(id);
-            return list(
-                    locate(model, id),
-                    StoredMessage.State.DEAD,
-                    "",
-                    message -> message.call().to().equals(address),
-                    PAGE_MAX);
+            return list(locate(model, id), StoredMessage.State.DEAD, "", address, PAGE_MAX);
         }
 
         @Override

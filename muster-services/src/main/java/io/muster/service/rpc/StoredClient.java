@@ -5,7 +5,6 @@ import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.entity.DeadLetterException;
-import io.muster.service.entity.StoredMessage;
 import io.muster.service.inbox.Address;
 import io.muster.service.inbox.InboxCommand;
 import io.muster.service.inbox.Inboxes;
@@ -18,9 +17,10 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Stores persisted calls, and waits for their replies on this node's replica. */
+/** Stores persisted calls, and waits for their replies wherever the shard is. */
 final class StoredClient {
     private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
 
@@ -69,7 +69,8 @@ final class StoredClient {
     Object awaitReply(ShardId shard, Inboxes.Receipt receipt, RpcMethod method, Duration limit) throws Throwable {
         Object found;
         try {
-            found = shards.<Object>await(shard, receipt.id(), limit, inboxes -> outcome(inboxes, receipt))
+            found = shards.await(shard, InboxQueries.ENDING, receipt, limit)
+                    .map(StoredClient::outcome)
                     .orElse("has no reply yet, and will be delivered");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -98,13 +99,11 @@ final class StoredClient {
         };
     }
 
-    /** Returns the reply, the dead letter, a text if the reply is gone, or null while there is no outcome. */
-    private static @Nullable Object outcome(Inboxes inboxes, Inboxes.Receipt receipt) {
-        Inboxes.Message message = inboxes.message(receipt.id());
-        if (message != null) {
-            return message.state() == StoredMessage.State.DEAD ? message : null;
-        }
-        Replies.Reply reply = inboxes.reply(receipt.id());
-        return reply == null && inboxes.includes(receipt) ? "has ended, but its reply is no longer kept" : reply;
+    /** Returns the reply, the dead letter, or a text if the reply is gone. */
+    private static Object outcome(InboxQueries.Ending ending) {
+        Object dead = ending.dead();
+        return dead != null
+                ? dead
+                : Objects.<Object>requireNonNullElse(ending.reply(), "has ended, but its reply is no longer kept");
     }
 }

@@ -9,6 +9,7 @@ import io.muster.service.base.Driver;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Throws {@link OverloadedException} if a shard has no room for new work of this size. */
     public void checkRoom(ShardId shard, long bytes) {
         shards.awaitReplay(shard, options().timeout());
-        if (shards.bytes(shard) + bytes > shards.maxBytes()) {
+        if (!shards.hasRoom(shard, bytes, options().timeout())) {
             throw new OverloadedException(
                     shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
         }
@@ -67,16 +68,35 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return part.reply(shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command)), options));
     }
 
-    /** Runs a query, which must be short and must not return mutable state. */
+    /** Answers a query for the nodes that hold no replica of a shard. Call it at the start, on every node. */
+    public void serve(ShardQuery<?, ?> query) {
+        shards.queries().serve(query);
+    }
+
+    /** Runs a query wherever the shard is. From a node without a replica, {@code LOCAL} reads the leader's. */
+    public <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
+        verify(shard.group());
+        shards.awaitReplay(shard, options().timeout());
+        return shards.queries()
+                .read(shard, level, query, argument, node().config().calls().readTimeout());
+    }
+
+    /** Waits until a query returns a value, wherever the shard is, and returns empty at the limit. */
+    public <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
+            throws InterruptedException {
+        return shards.queries().await(shard, query, argument, limit);
+    }
+
+    /** Runs a short query on this node's replica. It fails where the shard is placed on other nodes. */
     public <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<P, T> query) {
         verify(shard.group());
         shards.awaitReplay(shard, options().timeout());
         return shards.read(shard, level, state -> query.apply(state.logic(part)));
     }
 
-    /** Runs a query on this replica as it is, without any check or wait. For metrics. */
-    public <T extends @Nullable Object> T peek(ShardId shard, Function<P, T> query) {
-        return shards.local(shard, state -> query.apply(state.logic(part)));
+    /** Counts something in this node's replica, without any check or wait; 0 without a replica. For metrics. */
+    public long peek(ShardId shard, ToLongFunction<P> query) {
+        return shards.peek(shard, state -> query.applyAsLong(state.logic(part)), 0L);
     }
 
     /**

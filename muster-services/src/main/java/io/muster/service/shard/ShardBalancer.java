@@ -11,6 +11,7 @@ import io.muster.service.base.ServiceCodecs;
 import io.muster.service.base.Waits;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Gives away the shards that this node leads and {@link ShardAssignment} assigns to another. */
+/**
+ * Gives away the shards that this node leads and {@link ShardAssignment} assigns to another. With placement, the
+ * {@link PlacementPlanner} spreads the leaders, and this class only gives away what this node must not lead.
+ */
 final class ShardBalancer {
     private static final String TOPIC = "muster.shards.offer";
     private static final Duration SETTLE = Duration.ofSeconds(10);
@@ -34,7 +38,7 @@ final class ShardBalancer {
     private volatile Offer own = new Offer(0, List.of(), 0);
     private volatile boolean stopped;
     private SortedMap<String, SortedMap<String, Integer>> weights = new TreeMap<>();
-    private long settledAt;
+    private volatile long settledAt;
 
     /**
      * What a node tells the others.
@@ -80,19 +84,22 @@ final class ShardBalancer {
     }
 
     private Duration step() {
-        ClusterStatus status = node.glance(new ShardId(ShardId.DEFAULT_GROUP, 0).name());
-        List<String> voters = status.members().stream()
-                .filter(member -> member.role() == Member.Role.VOTER)
-                .map(Member::id)
-                .toList();
+        ClusterStatus status =
+                node.glance(shards.placed() ? shards.clusterGroup() : new ShardId(ShardId.DEFAULT_GROUP, 0).name());
+        List<String> voters = voters(status);
         boolean able = status.ready()
-                && voters.contains(node.id())
+                && (shards.placed() || voters.contains(node.id()))
                 && node.config().leadership().eagerness() > 0;
         List<String> groups = runners.stream()
                 .filter(runner -> runner.id().number() == 0 && runner.eligible())
                 .map(runner -> runner.id().group())
                 .toList();
         own = new Offer(able ? weight : 0, groups, weights.hashCode());
+        if (shards.placed()) {
+            shards.queries().forgetOld();
+            runners.forEach(this::giveAwayIfUnfit);
+            return Driver.IDLE;
+        }
         Map<String, Offer> offers = ask(voters);
         observe(offers);
         boolean settled = !Waits.left(node.host(), settledAt).isPositive();
@@ -110,6 +117,33 @@ final class ShardBalancer {
             }
         }
         return Driver.IDLE;
+    }
+
+    private static List<String> voters(ClusterStatus status) {
+        return status.members().stream()
+                .filter(member -> member.role() == Member.Role.VOTER)
+                .map(Member::id)
+                .toList();
+    }
+
+    private void giveAwayIfUnfit(ShardRunner runner) {
+        ShardId id = runner.id();
+        if (!stopped && shards.leadingTerm(id) > 0 && (weight == 0 || !runner.eligible())) {
+            ask(voters(node.glance(id.name()))).entrySet().stream()
+                    .filter(offer -> !offer.getKey().equals(node.id())
+                            && offer.getValue().weight() > 0
+                            && offer.getValue().groups().contains(id.group()))
+                    .map(Map.Entry::getKey)
+                    .min(Comparator.comparingLong(voter -> ShardLayout.hash(id.name(), voter)))
+                    .ifPresent(voter -> handOver(runner, voter));
+        }
+    }
+
+    /** Lets the running work of a shard finish, and transfers its leadership, if this node leads it. */
+    void handOver(ShardId id, String to) {
+        runners.stream()
+                .filter(runner -> runner.id().equals(id) && !stopped && shards.leadingTerm(id) > 0)
+                .forEach(runner -> handOver(runner, to));
     }
 
     private Map<String, Offer> ask(List<String> voters) {

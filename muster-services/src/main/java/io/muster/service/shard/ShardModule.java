@@ -34,6 +34,7 @@ public final class ShardModule implements ServiceModule {
             AttemptGate gate,
             Map<String, ShardRunner> runners,
             ShardBalancer balancer,
+            PlacementPlanner planner,
             Sharding sharding) {}
 
     /** Declares the state of every part in every shard, whether or not its service is enabled. */
@@ -62,8 +63,14 @@ public final class ShardModule implements ServiceModule {
             runners.put(id.name(), new ShardRunner(shards, id, factories));
         });
         ShardBalancer balancer = new ShardBalancer(shards, runners.values());
+        PlacementPlanner planner = new PlacementPlanner(shards, balancer);
         started = new Started(
-                shards, new AttemptGate(node.host()), runners, balancer, new ShardOperations(shards, balancer));
+                shards,
+                new AttemptGate(node.host()),
+                runners,
+                balancer,
+                planner,
+                new ShardOperations(shards, balancer, planner));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";
             node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
@@ -78,7 +85,9 @@ public final class ShardModule implements ServiceModule {
                 runner.wake();
             }
         });
+        shards.queries().start();
         balancer.start();
+        planner.start();
     }
 
     private Started started() {
@@ -108,6 +117,7 @@ public final class ShardModule implements ServiceModule {
     public void stop() {
         Started now = started();
         MusterNode node = now.shards().node();
+        now.planner().stop();
         now.balancer().stop();
         List<CompletableFuture<Boolean>> handovers = new ArrayList<>();
         now.runners().forEach((name, runner) -> {

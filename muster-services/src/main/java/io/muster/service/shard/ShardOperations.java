@@ -4,6 +4,7 @@ import io.muster.Backup;
 import io.muster.CommandTimeoutException;
 import io.muster.ServiceException;
 import io.muster.service.base.Waits;
+import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
 import java.io.IOException;
@@ -21,9 +22,11 @@ final class ShardOperations implements Sharding {
 
     private final Shards shards;
     private final ShardBalancer balancer;
+    private final PlacementPlanner planner;
     private final AtomicLong holds = new AtomicLong();
 
-    ShardOperations(Shards shards, ShardBalancer balancer) {
+    ShardOperations(Shards shards, ShardBalancer balancer, PlacementPlanner planner) {
+        this.planner = planner;
         this.shards = shards;
         this.balancer = balancer;
     }
@@ -36,8 +39,18 @@ final class ShardOperations implements Sharding {
                         id.group(),
                         shards.leader(id),
                         shards.bytes(id),
-                        shards.local(id, state -> state.outbox().size())))
+                        shards.peek(id, state -> state.outbox().size(), 0)))
                 .toList();
+    }
+
+    @Override
+    public PlacementStatus placement() {
+        return planner.status();
+    }
+
+    @Override
+    public void setDraining(String node, boolean draining) {
+        planner.drain(node, draining);
     }
 
     @Override

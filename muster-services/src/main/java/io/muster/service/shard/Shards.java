@@ -3,7 +3,9 @@ package io.muster.service.shard;
 import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
+import io.muster.GroupException;
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +33,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's access to all shards. No other class reads a replica or subscribes to one, so that a later release can
- * place shards on some nodes only. This class is thread-safe.
+ * This node's access to all shards. No other class reads a replica or subscribes to one. Writes work from any node;
+ * where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is thread-safe.
  */
 final class Shards {
     private static final Duration POLL = Duration.ofMillis(20);
+
+    private static final ShardQuery<Boolean, Integer> RECORDED =
+            ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
+    private static final ShardQuery<Boolean, Long> BYTES =
+            ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> state.bytes());
 
     private final MusterNode node;
     private final ShardLayout layout;
@@ -42,6 +50,14 @@ final class Shards {
     private final Map<ShardId, Replica> replicas = new HashMap<>();
     private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
     private final Set<String> verified = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+    private final Map<ShardId, Size> sizes = new ConcurrentHashMap<>();
+    private final boolean placed;
+    private final ShardQueries queries;
+
+    /** The size of a shard on other nodes, and until when callers rely on it. */
+    private record Size(long bytes, long until) {}
 
     private record Replica(
             ShardState state,
@@ -53,6 +69,59 @@ final class Shards {
         this.layout = layout;
         this.maxBytes =
                 node.config().number(ConfigKeys.named("muster.shard.max-bytes")).orElseThrow();
+        this.placed =
+                node.config().text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"));
+        this.queries = new ShardQueries(node, this);
+        queries.serve(RECORDED);
+        queries.serve(BYTES);
+    }
+
+    /** Returns whether shards may live on some nodes only. */
+    boolean placed() {
+        return placed;
+    }
+
+    /** Returns whether this node serves a shard from its own replica. */
+    boolean holds(ShardId id) {
+        return !placed || replica(id).group().group().isLocal();
+    }
+
+    ShardQueries queries() {
+        return queries;
+    }
+
+    /** Returns a group that every member has. Only for a node with placement is there always one that is no shard. */
+    String clusterGroup() {
+        List<String> groups = node.groups();
+        return groups.stream()
+                .filter(name -> !name.startsWith("muster-shard-"))
+                .findFirst()
+                .orElse(groups.getFirst());
+    }
+
+    /** Runs a query on this node's replica as it is, or returns the fallback if there is none. */
+    <T> T peek(ShardId id, Function<ShardState, T> query, T fallback) {
+        try {
+            return holds(id) ? local(id, query) : fallback;
+        } catch (GroupException dropped) {
+            return fallback;
+        }
+    }
+
+    /** Returns whether a shard has room for more. A size from another node that leaves room is reused for a second. */
+    boolean hasRoom(ShardId id, long more, Duration limit) {
+        boolean holds = holds(id);
+        Size known = holds ? null : sizes.get(id);
+        if (known != null
+                && known.bytes() + more <= maxBytes
+                && Waits.left(node.host(), known.until()).isPositive()) {
+            return true;
+        }
+        long bytes = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, BYTES, true, limit));
+        if (!holds) {
+            sizes.put(id, new Size(bytes, Waits.deadline(node.host(), Driver.IDLE)));
+        }
+        return bytes + more <= maxBytes;
     }
 
     /** Adds a shard, before this object is shared. */
@@ -173,9 +242,33 @@ final class Shards {
         }
     }
 
-    /** Returns the number of shards that the first shard of a group has recorded here, or 0. */
+    /** Returns the number of shards that the first shard of a group has recorded, or 0 if that is not known yet. */
     int recorded(String group) {
-        return verified.contains(group) ? layout.count(group) : local(new ShardId(group, 0), ShardState::shards);
+        Integer known = counts.get(group);
+        if (known != null) {
+            return known;
+        }
+        int recorded = placed ? recordedAnywhere(group) : local(new ShardId(group, 0), ShardState::shards);
+        if (recorded != 0) {
+            counts.put(group, recorded);
+        }
+        return recorded;
+    }
+
+    /** Every shard that has begun has recorded the same number, so this node need not reach the first one. */
+    private int recordedAnywhere(String group) {
+        for (ShardId id : layout.of(group)) {
+            int recorded = peek(id, ShardState::shards, 0);
+            if (recorded != 0) {
+                return recorded;
+            }
+        }
+        try {
+            return Objects.requireNonNull(
+                    queries.read(new ShardId(group, 0), Consistency.LOCAL, RECORDED, true, Duration.ZERO));
+        } catch (ServiceException unreachable) {
+            return 0;
+        }
     }
 
     /** Waits until a replica can be read after the start of the node, as a write would. */
@@ -183,7 +276,7 @@ final class Shards {
         long deadline = Waits.deadline(node.host(), limit);
         while (!replayed.contains(id)) {
             try {
-                local(id, ShardState::token);
+                peek(id, ShardState::token, 0L);
                 replayed.add(id);
             } catch (NotReadyException e) {
                 if (e.phase() != ClusterStatus.Phase.RECOVERING
@@ -203,7 +296,7 @@ final class Shards {
         }
         int configured = layout.count(group);
         long deadline = Waits.deadline(node.host(), limit);
-        awaitReplay(new ShardId(group, 0), limit);
+        (placed ? layout.of(group) : List.of(new ShardId(group, 0))).forEach(id -> awaitReplay(id, limit));
         while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
             Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
         }
@@ -227,8 +320,17 @@ final class Shards {
         verified.add(group);
     }
 
-    /** Returns the estimated size of a shard on this node. */
+    /** Returns the estimated size of a shard on this node, 0 if it holds none. */
     long bytes(ShardId id) {
-        return local(id, ShardState::bytes);
+        return peek(id, ShardState::bytes, 0L);
+    }
+
+    /** Like {@link #bytes}, but 0 while the replica cannot be read, as during its recovery. */
+    long bytesIfKnown(ShardId id) {
+        try {
+            return bytes(id);
+        } catch (MusterException unreadable) {
+            return 0;
+        }
     }
 }

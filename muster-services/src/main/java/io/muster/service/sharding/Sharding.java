@@ -13,6 +13,24 @@ public interface Sharding {
     /** {@return all shards as this node sees them, without contacting another node} */
     List<ShardStatus> status();
 
+    /** {@return which nodes hold which shards; this asks every member, and waits a second for those that are silent} */
+    default PlacementStatus placement() {
+        throw new UnsupportedOperationException(getClass().getName() + " shows no placement");
+    }
+
+    /**
+     * Makes a member give its shards to other nodes, or take shards again, until it restarts. This method does not wait
+     * for the moves; {@link #placement} shows them.
+     *
+     * @param node the id of a running member
+     * @param draining true to drain it
+     * @throws ServiceException if placement is off or there is no such member
+     * @throws MusterException if the member does not answer
+     */
+    default void setDraining(String node, boolean draining) {
+        throw new UnsupportedOperationException(getClass().getName() + " drains no nodes");
+    }
+
     /** {@return the weight of this node, which is {@code muster.shard.weight} at first} */
     int weight();
 

@@ -3,9 +3,10 @@ const SAMPLES = 60;
 const PAGE = 100;
 const TONES = {
   accent: ['leader', 'running', 'change'],
-  good: ['ready', 'in sync', 'ok', 'completed', 'active'],
-  warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap'],
-  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader'],
+  good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
+  warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
+    'draining', 'unavailable'],
+  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled'],
 };
 const state = { node: null, samples: [], events: [], after: {}, execution: null, schedule: null };
 const byId = id => document.getElementById(id);
@@ -167,23 +168,45 @@ function describe({ type, fields: { group, node, term, ...rest } }) {
   return [node, group, 'term ' + term, ...Object.values(rest).map(String).filter(Boolean)].join(' · ');
 }
 
+function showPlacement({ enabled, settled, problem, nodes, shards }) {
+  byId('placement').hidden = !enabled;
+  if (!enabled) return;
+  show('placement-state', problem ? element('span', 'bad', problem) : badge(settled ? 'settled' : 'pending'));
+  show('placement-nodes', table(nodes, '', {
+    Node: node => node.id,
+    Zone: node => node.zone || null,
+    State: node => badge(node.state),
+    Holds: node => node.held,
+    Leads: node => node.led,
+  }));
+  show('placement-shards', table(shards, '', {
+    Shard: shard => shard.name,
+    Leader: shard => shard.leader ?? badge('no leader'),
+    Replicas: shard => shard.replicas.join(', '),
+    'Moving to': shard => shard.learners.join(', ') || null,
+    Size: shard => Math.ceil(shard.bytes / 1024).toLocaleString() + ' KiB',
+  }));
+}
+
 async function overview() {
-  const [members, shards, events] = await Promise.all([
-    call('members'), call('shards'), call('events/recent', { after: state.events[0]?.id ?? '' })]);
+  const [members, shards, placement, events] = await Promise.all([
+    call('members'), call('shards'), call('placement'),
+    call('events/recent', { after: state.events[0]?.id ?? '' })]);
   state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
   show('members', ...members.map(member => memberTile(member, state.node.groups[0])));
   charts();
-  const shard = group => shards.find(each => each.name === group.group);
+  showPlacement(placement);
+  const shard = group => group.role === 'REMOTE' ? undefined : shards.find(each => each.name === group.group);
   show('groups', table(state.node.groups, '', {
     Group: group => group.group,
     Leader: group => group.leaderId ?? badge('no leader'),
     Term: group => group.term,
-    Commit: group => group.commitIndex.toLocaleString(),
+    Commit: group => group.role === 'REMOTE' ? null : group.commitIndex.toLocaleString(),
     ...(shards.length && {
       Size: group => shard(group) && Math.ceil(shard(group).bytes / 1024).toLocaleString() + ' KiB',
       Outbox: group => shard(group)?.outbox,
     }),
-    'This node': group => badge(group.reason ? 'not ready' : 'ready'),
+    'This node': group => badge(group.reason ? 'not ready' : group.role === 'REMOTE' ? 'remote' : 'ready'),
   }));
   show('events', table(state.events, 'No events yet.', {
     Time: event => time(event.time),

@@ -37,7 +37,7 @@ final class MachineKeys {
         return keys;
     }
 
-    private static String peers(List<SimNode> nodes) {
+    static String peers(List<SimNode> nodes) {
         if (nodes.size() == 1) {
             // alone by default, and a peer list would have to name others
             return "";

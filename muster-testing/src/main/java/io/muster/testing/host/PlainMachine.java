@@ -24,7 +24,31 @@ public final class PlainMachine {
      */
     public static MusterNode start(
             SimWorld world, SimNode node, Map<String, String> properties, Map<String, CommandHandler> groups) {
+        return start(world, node, world.nodes().size(), properties, groups);
+    }
+
+    /**
+     * Starts a node of a cluster that only the first machines bootstrap; the others join it.
+     *
+     * @param world the simulation
+     * @param node a machine that runs nothing
+     * @param founders the number of initial voters
+     * @param properties configuration beyond what the simulation needs
+     * @param groups the handler of each group, by name
+     * @return the node; closing it ends the simulated process
+     */
+    public static MusterNode start(
+            SimWorld world,
+            SimNode node,
+            int founders,
+            Map<String, String> properties,
+            Map<String, CommandHandler> groups) {
         Map<String, String> keys = MachineKeys.of(world, node, properties);
+        if (node.index() >= founders) {
+            keys.put("muster.bootstrap.join", "true");
+        } else {
+            keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, founders)));
+        }
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         return SimNodeFactory.on(
                 (read, handlers, schema) ->

@@ -207,4 +207,9 @@ final class WatchedGroup implements Group {
     public ClusterStatus status() {
         return group.status();
     }
+
+    @Override
+    public boolean isLocal() {
+        return group.isLocal();
+    }
 }

@@ -70,7 +70,11 @@ final class SimLog implements LogStore {
     @Override
     public void forget(int group) {
         // it may stop on the way
-        node.replica(group).forgotten();
+        if (group < 0) {
+            node.replica(group).forgotten();
+        } else {
+            node.replica(group).dropped();
+        }
         log.forget(group);
     }
 

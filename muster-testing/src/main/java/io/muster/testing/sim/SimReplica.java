@@ -52,6 +52,8 @@ final class SimReplica implements NodeView {
     // whether a replica of the present run has been made
     private boolean stepping;
     private boolean forgotten;
+    // What a restart may still find while the drop of the log is not durable.
+    private @Nullable Journal beforeDrop;
 
     SimReplica(SimNode node, SimGroup group) {
         this.node = node;
@@ -79,6 +81,13 @@ final class SimReplica implements NodeView {
         forgotten = true;
     }
 
+    /** The node empties the log of a shard that it no longer holds. */
+    void dropped() {
+        stepping = false;
+        beforeDrop = journal.copy();
+        journal.become(new Journal(group.committed()));
+    }
+
     boolean isForgotten() {
         return forgotten;
     }
@@ -88,6 +97,10 @@ final class SimReplica implements NodeView {
         if (forgotten && found.last() == 0 && restored.hardState().term() == 0) {
             journal.become(new Journal(group.committed()));
         }
+        if (beforeDrop != null && found.last() > 0) {
+            journal.become(beforeDrop);
+        }
+        beforeDrop = null;
         journal.recovered(name(), found, restored.hardState());
         node.note("recovered " + group.name() + " up to " + found.idAt(found.last()) + ", " + restored.hardState());
     }
@@ -207,6 +220,7 @@ final class SimReplica implements NodeView {
     }
 
     void forced(long sequence) {
+        beforeDrop = null;
         journal.forced(sequence);
         checkers.forced(this);
     }

@@ -298,6 +298,28 @@ public abstract class LogStoreContract extends LogRules {
     }
 
     @Test
+    void aForgottenGroupCanBeginAnew() {
+        try (LogStore log = open("a")) {
+            log.write(List.of(
+                    new Write.Append(1, 1, Entries.of(1, 5, 1, 20)),
+                    new Write.SaveHardState(1, 2, new HardState(1, 7, 5))));
+            log.force();
+            log.forget(1);
+            log.write(List.of(
+                    new Write.SaveHardState(1, 1, new HardState(1, 7, 0)),
+                    new Write.Append(1, 2, Entries.of(1, 2, 1, 20))));
+            log.force();
+            assertEquals(2, log.read(1, 1, 5, 1000).size());
+            if (outlivesTheProcess()) {
+                try (LogStore next = killed("b")) {
+                    assertEquals(new HardState(1, 7, 0), next.restored(1).hardState());
+                    assertEquals(2, next.read(1, 1, 5, 1000).size());
+                }
+            }
+        }
+    }
+
+    @Test
     void countsWhatItDid() {
         try (LogStore log = open("a")) {
             log.prepare();

@@ -1,0 +1,221 @@
+package io.muster.node;
+
+import io.muster.Member;
+import io.muster.MemberChange;
+import io.muster.MembershipException;
+import io.muster.MusterException;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.LockedSection;
+import io.muster.node.call.Request;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.ShardDirectory;
+import io.muster.node.loop.LeaderReport;
+import io.muster.node.membership.AdminRequest;
+import io.muster.node.peer.MemberInfo;
+import io.muster.raft.Membership;
+import io.muster.wire.NodeKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the members and the leader of placed shards from any node, on the caller's thread.
+ *
+ * <p>It derives each request from the leader's newest report, so a call can be repeated after any failure.
+ */
+final class ShardMover {
+    private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final NodeComponents parts;
+    private final Mailbox<Request> loop;
+    private final @Nullable ShardDirectory directory;
+
+    ShardMover(NodeComponents parts, Mailbox<Request> loop, @Nullable ShardDirectory directory) {
+        this.parts = parts;
+        this.loop = loop;
+        this.directory = directory;
+    }
+
+    private Membership cluster() {
+        return parts.table()
+                .commonGroups()
+                .getFirst()
+                .driver()
+                .snapshot()
+                .status()
+                .membership();
+    }
+
+    private static MembershipException impossible(String code, String text) {
+        return new MembershipException(MembershipException.Reason.IMPOSSIBLE, code + " " + text);
+    }
+
+    void place(String group, Set<String> nodes, Duration timeout) {
+        LocalGroup shard = parts.table().demand(group);
+        if (directory == null || !shard.driver().placement().placed()) {
+            throw impossible(
+                    "MUSTER-0930",
+                    "group '" + group + "' cannot be placed: name a shard, and set muster.placement.enabled=true on"
+                            + " all nodes");
+        }
+        Map<Long, String> wanted = new TreeMap<>();
+        nodes.forEach(id -> wanted.put(NodeKey.of(id), id));
+        check(directory, wanted, shard.driver().placement().report().members());
+        until(shard, timeout, report -> isPlaced(report, wanted.keySet()), report -> step(report, wanted));
+    }
+
+    private void check(ShardDirectory known, Map<Long, String> wanted, Membership present) {
+        if (wanted.isEmpty()) {
+            throw impossible("MUSTER-0930", "a shard needs a replica: name at least one node");
+        }
+        Membership cluster = cluster();
+        wanted.forEach((key, id) -> {
+            Membership.Member member = cluster.member(key);
+            if (member == null || (MemberInfo.of(member).witness() && present.member(key) == null)) {
+                throw impossible(
+                        "MUSTER-0930",
+                        "node '" + id + "' is a witness or no member: name some of " + MemberInfo.names(cluster));
+            }
+        });
+        for (Membership.Member member : cluster.members()) {
+            String id = MemberInfo.of(member).id();
+            if (!known.isEnabledOn(id).orElse(true)) {
+                throw new MembershipException(
+                        MembershipException.Reason.PENDING,
+                        "MUSTER-0931 member '" + id + "' runs without placement: upgrade it, set"
+                                + " muster.placement.enabled=true there and restart it, or stop and remove it");
+            }
+        }
+    }
+
+    private static boolean isPlaced(LeaderReport report, Set<Long> wanted) {
+        List<Membership.Member> members = report.members().members();
+        return report.settled()
+                && members.size() == wanted.size()
+                && members.stream()
+                        .allMatch(member ->
+                                member.standing() == Membership.Standing.VOTER && wanted.contains(member.key()));
+    }
+
+    /** Returns the next request: new learners, then another leader, then one joint change. Null means wait. */
+    private @Nullable AdminRequest step(LeaderReport report, Map<Long, String> wanted) {
+        Membership members = report.members();
+        List<MemberChange> learners = new ArrayList<>();
+        List<MemberChange> changes = new ArrayList<>();
+        boolean waits = !report.settled();
+        for (Map.Entry<Long, String> node : wanted.entrySet()) {
+            Membership.Member member = members.member(node.getKey());
+            if (member == null) {
+                String address = address(node.getValue());
+                waits = true;
+                if (!address.isEmpty()) {
+                    learners.add(MemberChange.addLearner(node.getValue(), address));
+                }
+            } else if (member.standing() != Membership.Standing.VOTER) {
+                // The replica votes only by a configuration that names its data directory.
+                waits |= MemberInfo.of(member).data() == 0;
+                changes.add(MemberChange.promote(node.getValue()));
+            }
+        }
+        if (waits) {
+            return learners.isEmpty() || !report.settled() ? null : AdminRequest.members(learners);
+        }
+        members.members().stream()
+                .filter(member -> !wanted.containsKey(member.key()))
+                .forEach(member ->
+                        changes.add(MemberChange.remove(MemberInfo.of(member).id())));
+        // A leader that is removed hands over by itself when the change is committed.
+        return changes.isEmpty() ? null : AdminRequest.members(changes);
+    }
+
+    /** Returns the address of a member that is in contact and has placement switched on, or an empty text. */
+    private String address(String id) {
+        if (directory == null || !directory.isEnabledOn(id).orElse(false)) {
+            return "";
+        }
+        return members().stream()
+                .filter(member -> member.id().equals(id))
+                .map(Member::address)
+                .findFirst()
+                .orElse("");
+    }
+
+    private List<Member> members() {
+        LocalGroup common = parts.table().commonGroups().getFirst();
+        return parts.view()
+                .glance(common.handle().name(), common.driver().snapshot(), common.state(), now())
+                .members();
+    }
+
+    /** Transfers the leadership of a placed shard to a node, or to any other voter if the key is 0. */
+    void transfer(LocalGroup shard, long key, Duration timeout) {
+        long present = shard.driver().placement().report().leader();
+        until(
+                shard,
+                timeout,
+                report -> key == 0 ? present != 0 && report.leader() != present : report.leader() == key,
+                report -> AdminRequest.leader(key));
+    }
+
+    /** Refuses to remove a running node that holds replicas: stopping it next could cost a shard its quorum. */
+    void checkRemovable(String id) {
+        long key = NodeKey.of(id);
+        long held = parts.table().staticGroups().values().stream()
+                .map(group -> group.driver().placement())
+                .filter(shard -> shard.placed() && shard.report().members().member(key) != null)
+                .count();
+        if (held > 0
+                && members().stream()
+                        .anyMatch(member -> member.id().equals(id) && member.state() != Member.State.UNREACHABLE)) {
+            throw impossible(
+                    "MUSTER-0934",
+                    "node '" + id + "' is running and holds " + held + " shards: drain it first (muster placement"
+                            + " drain), and remove it when it holds none");
+        }
+    }
+
+    private long now() {
+        return parts.environment().nanoTime();
+    }
+
+    private void until(
+            LocalGroup shard,
+            Duration timeout,
+            Predicate<LeaderReport> done,
+            Function<LeaderReport, @Nullable AdminRequest> step) {
+        LockedSection.forbid("an administration call");
+        long deadline = now() + timeout.toNanos();
+        long askAt = now();
+        AtomicReference<@Nullable MusterException> refusal = new AtomicReference<>();
+        while (!done.test(shard.driver().placement().report())) {
+            LeaderReport report = shard.driver().placement().report();
+            MusterException refused = refusal.get();
+            if (refused instanceof MembershipException e && e.reason() == MembershipException.Reason.IMPOSSIBLE) {
+                throw refused;
+            }
+            if (deadline - now() <= 0
+                    || Thread.currentThread().isInterrupted()
+                    || parts.health().isStopping()) {
+                throw new MembershipException(
+                        MembershipException.Reason.UNFINISHED,
+                        "the change of " + shard.handle().name() + " has not completed; its members are "
+                                + MemberInfo.names(report.members()) + "; repeat the call to complete it"
+                                + (refused == null ? "" : ". The last answer was: " + refused.getMessage()));
+            }
+            AdminRequest request = askAt - now() <= 0 ? step.apply(report) : null;
+            if (request != null) {
+                askAt = now() + PAUSE_NANOS;
+                loop.offer(new Request.Run(() -> shard.driver().ask(request, refusal::set)));
+            }
+            parts.environment().park(this, LOOK_NANOS);
+        }
+    }
+}

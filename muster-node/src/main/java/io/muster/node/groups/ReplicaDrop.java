@@ -1,0 +1,87 @@
+package io.muster.node.groups;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.LogTask;
+import io.muster.node.storage.NodeStorage;
+import io.muster.node.storage.ReplicaFloors;
+import io.muster.raft.EntryId;
+import io.muster.raft.Restored;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Frees the heap and the disk of one replica that this node no longer holds.
+ *
+ * <p>The replica is frozen first. A marker then passes the log thread, the applier and the snapshot thread, behind all
+ * work of that replica. When it has returned, no event of the old replica is left, and an empty one takes its place.
+ */
+@ConfinedTo("loop")
+final class ReplicaDrop {
+    private static final long RETRY_NANOS = 1_000_000_000L;
+
+    private final LocalGroup group;
+    private final EntryId without;
+    private final NodeLoop loop;
+    private final NodeStorage storage;
+    private final ReplicaFloors floors;
+
+    private long startAt;
+    private boolean running;
+    private boolean drained;
+    // Written by the log thread, and read after the marker has returned.
+    private volatile @Nullable Restored emptied;
+    private volatile long floor;
+    private volatile boolean returned;
+
+    /** Freezes the replica. {@code without} is a committed entry at which this node is no member. */
+    ReplicaDrop(LocalGroup group, EntryId without, NodeLoop loop, NodeStorage storage, ReplicaFloors floors, long now) {
+        this.group = group;
+        this.without = without;
+        this.loop = loop;
+        this.storage = storage;
+        this.floors = floors;
+        // The last writes of the replica reach the log thread at the end of this iteration.
+        this.startAt = now + 1;
+        group.driver().freeze();
+    }
+
+    /** Advances once a tick, and returns whether the empty replica runs. */
+    boolean tick(long now) {
+        int id = group.driver().id();
+        if (!running && now - startAt >= 0) {
+            running = loop.log().offer(new LogTask.Change(() -> emptyLog(id), () -> emptyState(id)));
+        } else if (returned && !drained) {
+            // This iteration still delivers the events that preceded the marker.
+            drained = true;
+        } else if (drained) {
+            Restored empty = emptied;
+            if (empty != null && storage.snapshots().marks(id).isEmpty()) {
+                group.driver().placement().floor(floor);
+                group.driver().reopen(empty);
+                return true;
+            }
+            // The disk is full, or a backup still reads a snapshot.
+            running = false;
+            drained = false;
+            returned = false;
+            startAt = now + RETRY_NANOS;
+        }
+        return false;
+    }
+
+    private void emptyLog(int id) {
+        if (emptied == null && floors.drop(storage.log(), id, without)) {
+            floor = floors.floor(id);
+            emptied = storage.log().restored(id);
+        }
+    }
+
+    private void emptyState(int id) {
+        if (emptied == null) {
+            returned = true;
+        } else {
+            loop.applier(id).offer(new ApplyTask.Forget(id, group.state(), () -> returned = true));
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.muster.node.groups;
+
+import io.muster.RequestException;
+import io.muster.Requests;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.loop.GroupDriver;
+import io.muster.node.loop.LeaderReport;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.storage.NodeStorage;
+import io.muster.node.storage.ReplicaFloors;
+import io.muster.raft.EntryId;
+import io.muster.raft.Input;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import io.muster.spi.Telemetry;
+import java.io.ByteArrayOutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells every node who leads and holds each placed shard, and drops the replicas that this node no longer holds.
+ *
+ * <p>The configuration in a shard's own log is the only record of its placement. Each node sends the {@link
+ * LeaderReport}s of the shards that it leads to all members, after a change and once a second. A report that is lost or
+ * old delays calls, and never decides anything: only a committed configuration without this node drops a replica.
+ */
+@ConfinedTo("loop")
+public final class ShardDirectory {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String TOPIC = "muster.placement.leaders";
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
+    private static final int REPORT_BYTES = 33;
+
+    private final GroupFactory node;
+    private final LocalGroup cluster;
+    private final Requests requests;
+    private final NodeStorage storage;
+    private final ReplicaFloors floors;
+    private final Map<Integer, LocalGroup> shards = new TreeMap<>();
+    private final Map<Integer, ReplicaDrop> drops = new TreeMap<>();
+    private final Map<Integer, LeaderReport> received = new ConcurrentSkipListMap<>();
+    private final Map<String, Boolean> enabled = new ConcurrentSkipListMap<>();
+
+    private Map<Integer, LeaderReport> sent = Map.of();
+    private long lookAt;
+    private long sendAt;
+
+    /** Gives each group its floor. Returns a directory that receives reports, or null if no group is placed. */
+    public static @Nullable ShardDirectory open(
+            GroupFactory node, GroupTable table, Requests requests, NodeStorage storage) {
+        ReplicaFloors floors = ReplicaFloors.read(storage.files());
+        table.staticGroups().values().forEach(group -> group.driver()
+                .placement()
+                .floor(floors.floor(group.driver().id())));
+        return table.commonGroups().size() == table.staticGroups().size()
+                ? null
+                : new ShardDirectory(node, table, requests, storage, floors);
+    }
+
+    private ShardDirectory(
+            GroupFactory node, GroupTable table, Requests requests, NodeStorage storage, ReplicaFloors floors) {
+        this.node = node;
+        this.cluster = table.commonGroups().getFirst();
+        this.requests = requests;
+        this.storage = storage;
+        this.floors = floors;
+        this.lookAt = node.environment().nanoTime();
+        this.sendAt = lookAt;
+        table.staticGroups().values().stream()
+                .filter(group -> group.driver().placement().placed())
+                .forEach(group -> shards.put(group.driver().id(), group));
+        requests.serve(TOPIC, this::receive);
+        Telemetry telemetry = node.node().metrics().telemetry();
+        telemetry.gauge("muster_shards_held", () -> shards.values().stream()
+                .filter(group -> group.driver().placement().holds())
+                .count());
+    }
+
+    /** Returns whether a member has placement switched on, or empty if it has not answered; on any thread. */
+    public Optional<Boolean> isEnabledOn(String member) {
+        return member.equals(node.config().node().id()) ? Optional.of(true) : Optional.ofNullable(enabled.get(member));
+    }
+
+    /** Called once a tick. */
+    public void tick(long now) {
+        if (!received.isEmpty()) {
+            for (int id : List.copyOf(received.keySet())) {
+                accept(Objects.requireNonNull(shards.get(id)), Objects.requireNonNull(received.remove(id)), now);
+            }
+        }
+        for (int id : List.copyOf(drops.keySet())) {
+            if (Objects.requireNonNull(drops.get(id)).tick(now)) {
+                drops.remove(id);
+                reopened(Objects.requireNonNull(shards.get(id)));
+            }
+        }
+        if (now - lookAt >= 0) {
+            lookAt = now + LOOK_NANOS;
+            report(now);
+        }
+    }
+
+    private void accept(LocalGroup shard, LeaderReport report, long now) {
+        GroupDriver driver = shard.driver();
+        if (!driver.onReport(report) || drops.containsKey(driver.id())) {
+            return;
+        }
+        Status local = driver.status();
+        // A later configuration here may admit this node again, and the leader may already count on this log.
+        if (report.excludes(node.node().self())
+                && report.commit().atLeastAsUpToDateAs(driver.configuration())
+                && local.role() != Role.LEADER
+                && (local.last() > 0 || local.snapshot() > 0)) {
+            drops.put(driver.id(), new ReplicaDrop(shard, report.commit(), node.loop(), storage, floors, now));
+        }
+    }
+
+    private void reopened(LocalGroup shard) {
+        PublishedStatus members = cluster.driver().snapshot();
+        for (Membership.Member member : members.status().membership().members()) {
+            if (node.view().reached(members, member.key())) {
+                shard.driver().hear(new Input.PeerSilent(member.key(), false));
+            }
+        }
+        node.node().membersChanged();
+        node.node()
+                .metrics()
+                .telemetry()
+                .counter("muster_replicas_dropped_total")
+                .increment();
+        LOG.log(
+                Level.INFO,
+                () -> "this node has dropped its replica of " + shard.handle().name());
+    }
+
+    private void report(long now) {
+        Map<Integer, LeaderReport> led = new TreeMap<>();
+        boolean due = now - sendAt >= 0;
+        for (LocalGroup shard : shards.values()) {
+            PublishedStatus seen = shard.driver().snapshot();
+            if (seen.leadingTerm() > 0) {
+                LeaderReport report = LeaderReport.of(seen.status());
+                led.put(shard.driver().id(), report);
+                LeaderReport last = sent.getOrDefault(shard.driver().id(), LeaderReport.NONE);
+                due |= last.commit().term() != report.commit().term()
+                        || last.settled() != report.settled()
+                        || !last.members().equals(report.members());
+            }
+        }
+        if (due) {
+            sent = led;
+            sendAt = now + PERIOD.toNanos();
+            led.forEach((id, report) ->
+                    Objects.requireNonNull(shards.get(id)).driver().onReport(report));
+            send(encode(led));
+        }
+    }
+
+    private void send(byte[] body) {
+        List<String> members = cluster.driver().status().membership().members().stream()
+                .filter(member -> member.key() != node.node().self())
+                .map(member -> MemberInfo.of(member).id())
+                .toList();
+        enabled.keySet().retainAll(members);
+        for (String member : members) {
+            var unused = requests.send(member, TOPIC, body, PERIOD).whenComplete((answer, failure) -> {
+                if (failure == null) {
+                    enabled.put(member, true);
+                } else if (failure instanceof RequestException e && e.reason() == RequestException.Reason.NOT_SERVED) {
+                    enabled.put(member, false);
+                } else {
+                    enabled.remove(member);
+                }
+            });
+        }
+    }
+
+    private static byte[] encode(Map<Integer, LeaderReport> reports) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        reports.forEach((id, report) -> {
+            byte[] members = report.members().encode().toArray();
+            out.writeBytes(ByteBuffer.allocate(REPORT_BYTES)
+                    .putInt(id)
+                    .putLong(report.leader())
+                    .putLong(report.commit().index())
+                    .putLong(report.commit().term())
+                    .put((byte) (report.settled() ? 1 : 0))
+                    .putInt(members.length)
+                    .array());
+            out.writeBytes(members);
+        });
+        return out.toByteArray();
+    }
+
+    /** Runs outside the loop. A malformed body fails the request. */
+    private CompletableFuture<byte[]> receive(byte[] body) {
+        ByteBuffer in = ByteBuffer.wrap(body);
+        while (in.hasRemaining()) {
+            int id = in.getInt();
+            long leader = in.getLong();
+            EntryId commit = new EntryId(in.getLong(), in.getLong());
+            boolean settled = in.get() != 0;
+            byte[] members = new byte[Math.min(in.getInt(), in.remaining())];
+            in.get(members);
+            if (shards.containsKey(id)) {
+                received.merge(
+                        id,
+                        new LeaderReport(leader, commit, Membership.decode(Payload.wrap(members)), settled),
+                        (old, next) -> next.commit().atLeastAsUpToDateAs(old.commit()) ? next : old);
+            }
+        }
+        return CompletableFuture.completedFuture(new byte[0]);
+    }
+}

@@ -1,0 +1,157 @@
+package io.muster.node.loop;
+
+import io.muster.GroupException;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.node.write.WriteRouter;
+import io.muster.raft.Effect;
+import io.muster.raft.EntryId;
+import io.muster.raft.Membership;
+import io.muster.raft.Replica;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this node serves a group from its own replica, and otherwise which node its calls go to.
+ *
+ * <p>Every node has a driver for every shard. Where a shard is not placed, the replica is empty and hears no leader, so
+ * the driver forwards writes to the leader of the newest {@link LeaderReport}. Sessions and calls in flight belong to
+ * the driver, and so outlast the replica.
+ */
+@ConfinedTo("loop")
+public final class ReplicaPlacement {
+    private final GroupContext group;
+    private final long self;
+    private final WriteRouter calls;
+    private final MembershipCoordinator coordinator;
+
+    private boolean placed;
+    private long floor = -1;
+    private volatile boolean holds = true;
+    private volatile LeaderReport report = LeaderReport.NONE;
+    private Effect.Announce announced = new Effect.Announce(Role.FOLLOWER, 0, 0);
+    private long routed;
+
+    // The last answer of mayVote, which every step asks for, and the configuration that it was for.
+    private @Nullable EntryId checked;
+    private boolean trusted;
+
+    ReplicaPlacement(GroupContext group, WriteRouter calls, MembershipCoordinator coordinator) {
+        this.group = group;
+        this.self = group.node().self();
+        this.calls = calls;
+        this.coordinator = coordinator;
+    }
+
+    /** Lets the group live on some nodes only. Called before the loop starts. */
+    public void enable() {
+        placed = true;
+        coordinator.keepMembers();
+    }
+
+    /** Returns whether the group may live on some nodes only; on any thread. */
+    public boolean placed() {
+        return placed;
+    }
+
+    /** Sets the index after which a configuration may give this node a vote; negative if any may. */
+    public void floor(long index) {
+        floor = index;
+        checked = null;
+    }
+
+    /** Returns whether this node serves the group from its own replica; on any thread. */
+    public boolean holds() {
+        return holds;
+    }
+
+    /** Returns the newest report; on any thread. */
+    public LeaderReport report() {
+        return report;
+    }
+
+    /** Returns the refusal of a call that needs a replica here. */
+    public GroupException notHere() {
+        return GroupStateMachine.notHere(group.name());
+    }
+
+    /**
+     * Returns whether the replica holds everything that this node has ever acknowledged and that still counts. A log
+     * that was dropped or lost does so from the configuration that admits this very data directory again.
+     */
+    boolean mayVote(Replica replica) {
+        if (floor >= 0 && !replica.configuration().equals(checked)) {
+            checked = replica.configuration();
+            Membership.Member member = replica.members().member(self);
+            // Until its removal is committed, the others may need this node's vote.
+            member = member == null ? replica.status().committed().member(self) : member;
+            long data = group.node().peerAdmission().peerRegistry().data(self);
+            trusted = checked.index() > floor
+                    && member != null
+                    && (data == 0 || MemberInfo.of(member).data() == data);
+        }
+        return floor < 0 || trusted;
+    }
+
+    /** Follows a change of the replica. Returns null if this node serves the group itself, otherwise the report. */
+    @Nullable
+    LeaderReport update(Status status, Replica replica, boolean dropping, long now) {
+        if (!placed) {
+            return null;
+        }
+        boolean votes = status.membership().electorate().contains(self) && mayVote(replica);
+        // A new voter serves once it has applied its own promotion, so that it never makes the node unready.
+        boolean current = holds || group.state().applied() >= status.membershipIndex();
+        boolean next = !dropping && (status.role() == Role.LEADER || (votes && current));
+        if (next != holds) {
+            holds = next;
+            reroute(now);
+        }
+        return next ? null : report;
+    }
+
+    /** Returns the highest index known to be committed, also if this replica lacks it. */
+    long knownCommit(Status status) {
+        return Math.max(
+                Math.max(status.commit(), status.leaderCommit()),
+                report.commit().index());
+    }
+
+    void onAnnounce(Effect.Announce next, long now) {
+        announced = next;
+        route(now);
+    }
+
+    /** Returns false if the report is older than the last one. */
+    boolean onReport(LeaderReport next, long now) {
+        if (!next.commit().atLeastAsUpToDateAs(report.commit())) {
+            return false;
+        }
+        report = next;
+        reroute(now);
+        return true;
+    }
+
+    private long leader() {
+        boolean reported = !holds
+                && announced.role() != Role.LEADER
+                && report.leader() != self
+                && (announced.leader() == 0 || report.commit().term() >= announced.term());
+        return reported ? report.leader() : announced.leader();
+    }
+
+    private void reroute(long now) {
+        if (leader() != routed) {
+            route(now);
+        }
+    }
+
+    private void route(long now) {
+        routed = leader();
+        calls.leaderIs(routed, announced.role() == Role.LEADER, now);
+        coordinator.leaderIs(routed, announced.role() == Role.LEADER);
+    }
+}

@@ -1,0 +1,202 @@
+package io.muster.node.storage;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.Outcome;
+import io.muster.StorageException;
+import io.muster.log.LogDevice;
+import io.muster.log.LogStore;
+import io.muster.log.NoSpaceException;
+import io.muster.node.peer.NodeMetadata;
+import io.muster.raft.EntryId;
+import io.muster.raft.HardState;
+import io.muster.raft.Write;
+import io.muster.record.RecordFormat;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The file {@code placement.state}: what a node must remember of the shards whose log it has dropped or never had.
+ *
+ * <p>Such a replica is refilled from the start of the log, so for a while it holds old configurations in which this
+ * node votes. Its floor tells those from the configuration that admits it again. The term and vote are stored too,
+ * because a crash may separate the removal of a log from the record that restores them.
+ *
+ * <pre>
+ * magic "MUSTERPL" | version u32 = 1 | count u32 | count times: group u32, term u64, vote u64, floor u64 | crc32c u32
+ * </pre>
+ *
+ * <p>The starting thread uses an instance, and from then on the log thread.
+ */
+public final class ReplicaFloors {
+    /** The floor of a group whose log this node has always kept. */
+    public static final long NONE = -1;
+
+    private static final String NAME = "placement.state";
+    private static final String NEW = NAME + ".tmp";
+    private static final long MAGIC = 0x4D5553544552504CL;
+    private static final int HEAD = 16;
+    private static final int ROW = 28;
+    private static final int BYTES_MAX = 1 << 20;
+
+    private record Row(long term, long vote, long floor) {}
+
+    private final LogDevice device;
+    private Map<Integer, Row> rows = new TreeMap<>();
+
+    private ReplicaFloors(LogDevice device) {
+        this.device = device;
+    }
+
+    /**
+     * Reads the file, if there is one.
+     *
+     * @throws StorageException if it is damaged
+     */
+    public static ReplicaFloors read(LogDevice device) {
+        ReplicaFloors floors = new ReplicaFloors(device);
+        if (device.exists(NAME)) {
+            try (LogDevice.File file = device.open(NAME)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+                file.read(0, bytes);
+                floors.decode(bytes.clear());
+            }
+        }
+        return floors;
+    }
+
+    /**
+     * Reads the file at a start, and gives each group that a crash has left out of the log its term and vote back.
+     *
+     * @param emptyLog whether the log is new, so that the file describes another one
+     */
+    static ReplicaFloors recover(LogDevice device, LogStore log, boolean emptyLog) {
+        if (emptyLog && device.exists(NAME)) {
+            device.delete(NAME);
+            device.forceDirectory("");
+        }
+        ReplicaFloors floors = read(device);
+        Set<Integer> present = log.groups();
+        floors.rows.forEach((group, row) -> {
+            if (row.floor > 0 && !present.contains(group)) {
+                log.write(vacant(group, row));
+            }
+        });
+        return floors;
+    }
+
+    private void decode(ByteBuffer bytes) {
+        int end = bytes.limit() - Integer.BYTES;
+        if (end < HEAD
+                || bytes.getLong() != MAGIC
+                || bytes.getInt() != 1
+                || HEAD + (long) ROW * bytes.getInt() != end
+                || bytes.getInt(end) != RecordFormat.crc(bytes, 0, end)) {
+            throw new StorageException(
+                    StorageException.Reason.CORRUPT,
+                    Outcome.DEFINITE,
+                    NAME + " at offset 0 is damaged or of a newer version: start this node with an empty data"
+                            + " directory, and it gets its data from the others",
+                    null);
+        }
+        for (int at = HEAD; at < end; at += ROW) {
+            rows.put(bytes.getInt(at), new Row(bytes.getLong(at + 4), bytes.getLong(at + 12), bytes.getLong(at + 20)));
+        }
+    }
+
+    private void store(Map<Integer, Row> next) {
+        ByteBuffer bytes = ByteBuffer.allocate(HEAD + ROW * next.size() + Integer.BYTES);
+        bytes.putLong(MAGIC).putInt(1).putInt(next.size());
+        next.forEach((group, row) ->
+                bytes.putInt(group).putLong(row.term).putLong(row.vote).putLong(row.floor));
+        int end = bytes.position();
+        bytes.putInt(end, RecordFormat.crc(bytes, 0, end));
+        if (device.exists(NEW)) {
+            device.delete(NEW);
+            // Otherwise a power loss could bring the old content back under the final name.
+            device.forceDirectory("");
+        }
+        try (LogDevice.File file = device.create(NEW, 0)) {
+            file.write(0, bytes.clear());
+            file.force();
+        }
+        device.rename(NEW, NAME);
+        device.forceDirectory("");
+        rows = next;
+    }
+
+    private static List<Write> vacant(int group, Row row) {
+        return List.of(new Write.SaveHardState(group, 0, new HardState(row.term, row.vote, 0)));
+    }
+
+    /** Returns the index after which a configuration of a group may give this node a vote, or {@link #NONE}. */
+    public long floor(int group) {
+        Row row = rows.get(group);
+        return row == null ? NONE : row.floor;
+    }
+
+    /**
+     * Refuses a start without placement if replicas are missing. On a node that has joined or lost its data, records
+     * that an earlier directory may have held the shards.
+     *
+     * @param found the node's metadata on disk
+     * @param next its metadata from this start on
+     */
+    void check(LogStore log, Set<Integer> placed, NodeMetadata found, NodeMetadata next) {
+        if (placed.isEmpty() && missing(log) > 0) {
+            throw new DeploymentRejectedException(List.of("MUSTER-0932 muster.placement.enabled: this node lacks "
+                    + missing(log)
+                    + " shards that are placed on other nodes: set the key to true." + " To switch placement off, first"
+                    + " raise muster.placement.replicas until every node holds every shard"));
+        }
+        Set<Integer> present = log.groups();
+        markNew(placed.stream()
+                .filter(group -> next.arrives() || (found.arrives() && present.contains(group)))
+                .toList());
+    }
+
+    private void markNew(Collection<Integer> groups) {
+        Map<Integer, Row> next = new TreeMap<>(rows);
+        groups.forEach(group -> next.putIfAbsent(group, new Row(0, 0, 0)));
+        if (next.size() > rows.size()) {
+            store(next);
+        }
+    }
+
+    /** Returns the number of groups of which the log holds no usable replica. */
+    long missing(LogStore log) {
+        return rows.entrySet().stream()
+                .filter(row -> log.restored(row.getKey()).terms().lastIndex() <= row.getValue().floor)
+                .count();
+    }
+
+    /**
+     * Empties the log of a group and keeps its term and vote. The caller must force the log. Repeatable.
+     *
+     * @param without a committed entry at which this node is no member of the group
+     * @return false if the disk has no space for the file, in which case the log is unchanged
+     */
+    public boolean drop(LogStore log, int group, EntryId without) {
+        HardState hard = log.restored(group).hardState();
+        Row old = rows.getOrDefault(group, new Row(0, 0, 0));
+        // A leader of an earlier term than that entry must not refill the log.
+        long term = Math.max(without.term(), Math.max(hard.term(), old.term));
+        long vote = hard.term() == term ? hard.votedFor() : old.term == term ? old.vote : 0;
+        Row row = new Row(term, vote, Math.max(old.floor, without.index()));
+        if (!row.equals(old)) {
+            Map<Integer, Row> next = new TreeMap<>(rows);
+            next.put(group, row);
+            try {
+                store(next);
+            } catch (NoSpaceException e) {
+                return false;
+            }
+        }
+        log.forget(group);
+        log.write(vacant(group, row));
+        return true;
+    }
+}
