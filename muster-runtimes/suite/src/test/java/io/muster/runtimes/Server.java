@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
