@@ -6,6 +6,7 @@
 #   bench.sh simulator [seconds] simulated seconds per second on one core
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 #   bench.sh divergence          write throughput with and without the comparison of replicas
+#   bench.sh capacity            heap of nodes, shards, entities and workflows
 #   bench.sh tls [rounds [secs]] write throughput with and without TLS
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
@@ -36,5 +37,6 @@ if [ "${1:-}" = services ]; then program=ServicesBenchmark; shift; fi
 if [ "${1:-}" = entities ]; then program=EntityBenchmark; shift; fi
 heap=()
 if [ "${1:-}" = workflows ]; then program=DbosWorkflows; heap=(-Xmx2g); shift; fi
+if [ "${1:-}" = capacity ]; then program=CapacityBenchmark; heap=(-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1); shift; fi
 if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
 exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"

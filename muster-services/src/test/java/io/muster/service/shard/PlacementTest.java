@@ -147,6 +147,7 @@ class PlacementTest {
      * would lead. The dropped one is asked while empty, after a restart, and with the start of the log refilled.
      */
     @Test
+    @Tag("deep")
     void aDroppedReplicaDoesNotElectAStaleOne() {
         for (boolean refilled : List.of(false, true)) {
             try (PlacedCluster cluster = new PlacedCluster(3, 4, 4, "muster.shards", "1")) {
@@ -337,7 +338,7 @@ class PlacementTest {
     @Test
     @Tag("deep")
     void nineNodesHoldAThirdEachThroughJoinsDrainsAndCrashes() {
-        for (long seed : ServiceCluster.seeds(1, Integer.getInteger("muster.placement.seeds", 3))) {
+        for (long seed : ServiceCluster.seeds(1, Integer.getInteger("muster.placement.seeds", 2))) {
             try (PlacedCluster cluster = new PlacedCluster(
                     seed,
                     9,

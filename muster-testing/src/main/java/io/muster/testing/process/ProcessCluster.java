@@ -37,7 +37,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Links links;
 
-    private ProcessCluster(int size, Path directory, List<String> command, boolean proxies) {
+    private ProcessCluster(int size, int founders, Path directory, List<String> command, boolean proxies) {
         SequencedMap<String, Integer> clusterPorts = new LinkedHashMap<>();
         for (int i = 1; i <= size; i++) {
             clusterPorts.put("n" + i, lease());
@@ -46,11 +46,15 @@ public final class ProcessCluster implements AutoCloseable {
         clusterPorts.forEach((id, port) -> {
             int http = lease();
             Path data = directory.resolve(id);
+            boolean joins = nodes.size() >= founders;
+            SequencedMap<String, Integer> known = new LinkedHashMap<>(clusterPorts);
+            known.keySet().removeIf(other -> !other.equals(id) && Integer.parseInt(other.substring(1)) > founders);
             List<String> own = command.stream()
                     .map(word -> word.replace("{id}", id)
                             .replace("{http}", Integer.toString(http))
                             .replace("{port}", Integer.toString(port))
-                            .replace("{peers}", peers(id, clusterPorts))
+                            .replace("{peers}", peers(id, known))
+                            .replace("{join}", joins ? "true" : "auto")
                             .replace("{advertise}", "127.0.0.1:" + (proxies ? NOBODY : port))
                             .replace("{data}", data.toString()))
                     .toList();
@@ -82,7 +86,7 @@ public final class ProcessCluster implements AutoCloseable {
      * @return the cluster, to be closed
      */
     public static ProcessCluster start(int size, Path directory, List<String> command) {
-        return start(size, directory, command, true);
+        return start(size, size, directory, command, true);
     }
 
     /**
@@ -94,16 +98,34 @@ public final class ProcessCluster implements AutoCloseable {
      * @return the cluster, to be closed
      */
     public static ProcessCluster startWithoutProxies(int size, Path directory, List<String> command) {
-        return start(size, directory, command, false);
+        return start(size, size, directory, command, false);
     }
 
-    private static ProcessCluster start(int size, Path directory, List<String> command, boolean proxies) {
+    /**
+     * Starts the first nodes of a cluster without proxies. The others join it at {@link NodeProcess#start}.
+     *
+     * @param size the number of nodes, 1 to 9
+     * @param founders how many of them bootstrap the cluster
+     * @param directory for their data and output
+     * @param command a command from {@link #javaJar}, or another one that takes {@code -D} options after its first word
+     * @return the cluster
+     */
+    public static ProcessCluster startFounders(int size, int founders, Path directory, List<String> command) {
+        if (founders < 1 || founders > size) {
+            throw new IllegalArgumentException("invalid number of founders " + founders + ": must be 1 to " + size);
+        }
+        List<String> joining = new ArrayList<>(command);
+        joining.add(1, "-Dmuster.bootstrap.join={join}");
+        return start(size, founders, directory, joining, false);
+    }
+
+    private static ProcessCluster start(int size, int founders, Path directory, List<String> command, boolean proxies) {
         if (size < 1 || size > 9) {
             throw new IllegalArgumentException("invalid cluster size " + size + ": must be 1 to 9 processes");
         }
-        ProcessCluster cluster = new ProcessCluster(size, directory, command, proxies);
+        ProcessCluster cluster = new ProcessCluster(size, founders, directory, command, proxies);
         try {
-            cluster.nodes.forEach(NodeProcess::start);
+            cluster.nodes.subList(0, founders).forEach(NodeProcess::start);
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
