@@ -23,6 +23,7 @@
     <module>muster-node</module>
     <module>muster-testing</module>
     <module>muster-mvstore</module>
+    <module>muster-serializer-eclipse</module>
     <module>muster-services</module>
     <module>muster-cdi</module>
     <module>muster-temporal</module>
@@ -30,7 +31,6 @@
     <module>muster-bom</module>
     <module>muster-archetype</module>
     <module>muster-helidon-example</module>
-    <module>muster-bench</module>
   </modules>
 
   <properties>
@@ -470,6 +470,9 @@
     <!-- All tests: thousands of seeds, mutants, exhaustive search, races and fault runs on real processes. -->
     <profile>
       <id>deep</id>
+      <modules>
+        <module>muster-bench</module>
+      </modules>
       <properties>
         <test.excluded.tags/>
         <muster.deep>true</muster.deep>
@@ -598,6 +601,12 @@
           </plugin>
         </plugins>
       </build>
+    <!-- The benchmarks, which depend on other Raft libraries. -->
+    <profile>
+      <id>bench</id>
+      <modules>
+        <module>muster-bench</module>
+      </modules>
     </profile>
     <profile>
       <id>selected-tests</id>

@@ -175,6 +175,12 @@
     <allow pkg="io.muster.(spi|log|snapshot|record|raft)" regex="true" exact-match="true"/>
   </subpackage>
 
+  <subpackage name="serializer">
+    <allow pkg="org.eclipse.serializer"/>
+    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.spi"/>
+  </subpackage>
+
   <!-- The services see the API, the ports and the codec of the node. ArchitectureTest forbids cycles among them. -->
   <subpackage name="service">
     <allow pkg="io.muster" exact-match="true"/>
@@ -263,6 +269,12 @@
     <allow pkg="org.jboss.weld.environment.se"/>
     <allow pkg="io.smallrye.config"/>
     <allow pkg="io.muster"/>
+    <allow pkg="org.openjdk.jmh"/>
+    <allow pkg="org.HdrHistogram"/>
+    <allow pkg="org.jgroups"/>
+    <allow pkg="com.alipay"/>
+    <allow pkg="io.aeron"/>
+    <allow pkg="org.agrona"/>
   </subpackage>
 
   <!-- The example uses only public packages. It is the only place that may name Helidon. -->

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.ObjectGraph;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
@@ -40,7 +41,9 @@ public final class ObjectState {
         for (OwnedField owned : found) {
             Field field = owned.field();
             ShapeBuilder builder = codecs.builder();
-            Shape<Object> shape = owned.shape(builder, place);
+            boolean graph = field.isAnnotationPresent(ObjectGraph.class);
+            Shape<Object> shape =
+                    graph ? GraphShape.of(field, owned.place(place), builder) : owned.shape(builder, place);
             boolean sound = builder.problems().isEmpty();
             List<CodecProblem> ofField = new ArrayList<>();
             codecs.keep(builder, ofField);

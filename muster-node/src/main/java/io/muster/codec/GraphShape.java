@@ -1,0 +1,60 @@
+package io.muster.codec;
+
+import io.muster.spi.GraphSerializer;
+import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Field;
+import java.util.ServiceLoader;
+
+/** Encodes an {@link io.muster.ObjectGraph} field as an array of byte strings, which the serializer gets joined. */
+record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
+    /** One value is limited to {@link Packer#BYTES_MAX}, and a graph may be larger. */
+    private static final int CHUNK = 1 << 20;
+
+    /** Returns the shape of a field. If it reports a problem to the builder, the shape must not be used. */
+    static Shape<Object> of(Field field, Place place, ShapeBuilder builder) {
+        GraphSerializer serializer =
+                ServiceLoader.load(GraphSerializer.class).findFirst().orElse(null);
+        if (serializer == null) {
+            return refused(
+                    "@ObjectGraph needs a serializer",
+                    "Add the dependency io.muster:muster-serializer-eclipse",
+                    place,
+                    builder);
+        }
+        try {
+            return new GraphShape(serializer.codec(field));
+        } catch (IllegalArgumentException e) {
+            return refused(String.valueOf(e.getMessage()), "Use another type", place, builder);
+        }
+    }
+
+    private static Shape<Object> refused(String reason, String advice, Place place, ShapeBuilder builder) {
+        builder.problem(CodecProblem.Kind.NOT_ENCODABLE, place, reason, advice);
+        return builder.shape(byte[].class, null, place.path());
+    }
+
+    @Override
+    public void write(Packer out, Object value) {
+        byte[] bytes = codec.encode(value);
+        out.array(Math.ceilDiv(bytes.length, CHUNK));
+        for (long at = 0; at < bytes.length; at += CHUNK) {
+            out.binary(bytes, (int) at, (int) Math.min(CHUNK, bytes.length - at));
+        }
+        out.end();
+    }
+
+    @Override
+    public Object read(Unpacker in) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (int chunks = in.array(); chunks > 0; chunks--) {
+            bytes.writeBytes(in.binary());
+        }
+        in.end();
+        return codec.decode(bytes.toByteArray());
+    }
+
+    @Override
+    public long digest(Object value, int depth) {
+        return codec.digest(value);
+    }
+}
