@@ -456,6 +456,7 @@ public final class ConfigKeys {
         List<Key> keys = new ArrayList<>();
         keys.add(TelemetryKeys.SAMPLE_EVERY);
         keys.add(ClockKeys.MAX_SKEW);
+        keys.add(LeaderKeys.BALANCE);
         keys.addAll(SecurityKeys.ALL);
         keys.addAll(ManagementKeys.ALL);
         keys.addAll(ServiceKeys.ALL);

@@ -159,6 +159,34 @@ public interface Group {
     }
 
     /**
+     * Runs a query like {@link #read(ReadOptions, Supplier)}, without blocking the caller. The query runs, and the
+     * future completes, on a virtual thread. Only an overloaded node rejects the call immediately.
+     *
+     * @param <T> the result type
+     * @param options the consistency level and the timeout
+     * @param query reads the state; must not modify it or return a reference into it
+     * @return a future for what the query returned; it fails with the query's exception or a {@link MusterException}
+     * @throws IllegalArgumentException if the level is {@code SESSION} and there is no session; see {@link #in}
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
+        return CompletableFuture.supplyAsync(() -> read(options, query), Thread::startVirtualThread);
+    }
+
+    /**
+     * Runs a query without blocking the caller, like {@link #readAsync(ReadOptions, Supplier)}.
+     *
+     * @param <T> the result type
+     * @param level the consistency level; not {@code BOUNDED}, which needs a bound
+     * @param timeout the maximum time to wait
+     * @param query reads the state; must not modify it or return a reference into it
+     * @return a future for what the query returned; it fails with the query's exception or a {@link MusterException}
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> readAsync(
+            Consistency level, Duration timeout, Supplier<T> query) {
+        return readAsync(ReadOptions.of(level, timeout), query);
+    }
+
+    /**
      * Returns this node's state machine, for use in the queries of {@link #read}. Outside a query it can change at any
      * time.
      *

@@ -12,12 +12,23 @@ package io.muster.raft;
  * @param bindingTicks how long a voter withholds its vote after a binding heartbeat; the same duration on all members
  * @param leaseTicks how long a leader relies on a binding heartbeat after sending it, 0 to disable leases; less than
  *     {@code bindingTicks} by the possible clock drift
+ * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at once
  */
 public record ElectionTiming(
-        int heartbeatTicks, int electionTicks, int jitterTicks, int patience, int bindingTicks, int leaseTicks) {
+        int heartbeatTicks,
+        int electionTicks,
+        int jitterTicks,
+        int patience,
+        int bindingTicks,
+        int leaseTicks,
+        int spreadTicks) {
     /** Checks the relations between the values. */
     public ElectionTiming {
-        if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
+        if (heartbeatTicks < 1
+                || electionTicks <= heartbeatTicks
+                || jitterTicks < 0
+                || patience < 0
+                || spreadTicks < 0) {
             throw new IllegalArgumentException(
                     "invalid timing: requires 1 <= heartbeat < election timeout and jitter, patience >= "
                             + "0, got heartbeat=" + heartbeatTicks + " election=" + electionTicks + " jitter="
@@ -56,7 +67,7 @@ public record ElectionTiming(
      * @param jitterTicks longest random addition to it
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
-        this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
+        this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0, 0);
     }
 
     /**
@@ -68,7 +79,7 @@ public record ElectionTiming(
      * @param patience how many times longer than others this node waits
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int patience) {
-        this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0);
+        this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0, 0);
     }
 
     /**
@@ -81,6 +92,17 @@ public record ElectionTiming(
      * @param leaseTicks for how long a leader counts on that
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
-        this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);
+        this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks, 0);
+    }
+
+    /**
+     * Returns this timing with another spread.
+     *
+     * @param ticks the new {@link #spreadTicks}
+     * @return a copy
+     */
+    public ElectionTiming withSpread(int ticks) {
+        return new ElectionTiming(
+                heartbeatTicks, electionTicks, jitterTicks, patience, bindingTicks, leaseTicks, ticks);
     }
 }

@@ -1,6 +1,5 @@
 package io.muster.raft;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -104,17 +103,19 @@ final class LogTail {
             // as it mostly is; whoever keeps this list need not copy it
             return List.of(at(from));
         }
-        List<Entry> entries = new ArrayList<>();
+        int count = 0;
         long sum = 0;
-        for (long index = from; index <= Math.min(to, lastIndex()); index++) {
-            Entry entry = at(index);
-            sum += entry.bytes();
-            if (!entries.isEmpty() && sum > maxBytes) {
+        for (long last = Math.min(to, lastIndex()); from + count <= last; count++) {
+            sum += at(from + count).bytes();
+            if (count > 0 && sum > maxBytes) {
                 break;
             }
-            entries.add(entry);
         }
-        return entries;
+        Entry[] entries = new Entry[count];
+        for (int i = 0; i < count; i++) {
+            entries[i] = at(from + i);
+        }
+        return List.of(entries);
     }
 
     private Entry at(long index) {

@@ -314,6 +314,15 @@ public final class Replica {
     }
 
     /**
+     * Returns whether this replica leads and waits for its disk to sync entries.
+     *
+     * @return true until the {@link Input.Persisted} of its last entry
+     */
+    public boolean isSyncing() {
+        return halted == null && part instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
+    }
+
+    /**
      * Who the members are by its newest configuration, committed or not.
      *
      * @return nobody if it knows none

@@ -390,7 +390,10 @@ final class ReplicaState {
         for (long voter : electorate().voters().keys()) {
             before += !unreachable.contains(voter) && turn(voter) < own ? 1 : 0;
         }
-        return 1 + before * Math.max(1, beat / 2) + random.upTo(Math.max(1, beat / 4));
+        int spread = config.timing().spreadTicks();
+        // The same slot on every node, so that the order of the voters holds.
+        int slot = (int) Long.remainderUnsigned(new SplitMix(config.group()).next(), spread + 1L);
+        return 1 + slot + before * (Math.max(1, beat / 2) + spread) + random.upTo(Math.max(1, beat / 4));
     }
 
     private long turn(long voter) {
@@ -402,7 +405,7 @@ final class ReplicaState {
         if (eagerRounds > 0) {
             eagerRounds--;
             int beat = config.timing().heartbeatTicks();
-            return Math.max(1, beat / 2) + random.upTo(beat);
+            return Math.max(1, beat / 2) + config.timing().spreadTicks() + random.upTo(beat);
         }
         return drawElectionTicks();
     }

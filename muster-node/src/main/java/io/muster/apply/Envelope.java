@@ -4,7 +4,10 @@ import io.muster.CommandId;
 import io.muster.WriteOptions;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *        then the bytes of the command, to the end; with bit 1 several, see {@link BulkFormat}
  * </pre>
  *
- * <p>The caller's node creates the envelope without a time; the leader stamps a copy just before it proposes. The
+ * <p>The caller's node creates the envelope without a time; the leader stamps it just before it proposes. The
  * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
  * records.
  */
@@ -49,6 +52,8 @@ public final class Envelope {
     private static final int TIMEOUT = 18;
     private static final int BORN = 26;
     private static final int SESSION_BYTES = 34;
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final byte[] NO_KEY = {};
     private static final byte CURRENT = 1;
     private static final byte WITH_KEY = 1;
     private static final byte BULK = 2;
@@ -119,7 +124,7 @@ public final class Envelope {
      * @throws IllegalArgumentException if the key is empty, too long, or no Unicode text
      */
     public static byte[] command(CommandId id, long ackBelow, @Nullable Key key, byte[] command) {
-        byte[] text = key == null ? new byte[0] : utf8(key.value());
+        byte[] text = key == null ? NO_KEY : utf8(key.value());
         ByteBuffer out = ByteBuffer.allocate(COMMAND + (key == null ? 0 : 13 + text.length) + command.length);
         out.putLong(0).put(CURRENT).put(key == null ? 0 : WITH_KEY);
         out.putLong(id.session()).putLong(id.sequence());
@@ -189,9 +194,19 @@ public final class Envelope {
      * @return what to propose
      */
     public static Payload stamped(byte[] envelope, long millis) {
-        byte[] copy = envelope.clone();
-        ByteBuffer.wrap(copy).putLong(TIME, Math.max(0, millis));
-        return Payload.wrap(copy);
+        return stamp(envelope.clone(), millis);
+    }
+
+    /**
+     * Stamps the leader's clock into an envelope that nothing else reads yet.
+     *
+     * @param envelope changed in place, and given away
+     * @param millis clock of the leader, ms since 1970
+     * @return what to propose
+     */
+    public static Payload stamp(byte[] envelope, long millis) {
+        LONG.set(envelope, TIME, Math.max(0, millis));
+        return Payload.wrap(envelope);
     }
 
     /**

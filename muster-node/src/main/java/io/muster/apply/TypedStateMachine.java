@@ -148,16 +148,16 @@ public final class TypedStateMachine implements CommandHandler {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
     public <R extends @Nullable Object> R result(CommandResult result) {
         byte[] bytes = result.bytes();
-        byte[] body = bytes.length == 0 ? bytes : Arrays.copyOfRange(bytes, 1, bytes.length);
+
         if (bytes.length > 0 && bytes[0] == VALUE) {
-            return (R) (results == null ? null : results.decode(body));
+            return (R) (results == null ? null : results.decode(bytes, 1));
         }
         if (bytes.length == 0 || bytes[0] != FAILURE) {
             throw new ApplicationFailedException(
                     machine.getClass().getName(),
                     "its result has an unknown format; another node may run a different version");
         }
-        throw switch (failures.decode(body)) {
+        throw switch (failures.decode(Arrays.copyOfRange(bytes, 1, bytes.length))) {
             case Failure.Rebuilt(Throwable exception) -> TypedStateMachine.<RuntimeException>same(exception);
             case UnknownFailure(String className, String message) -> new ApplicationFailedException(className, message);
         };

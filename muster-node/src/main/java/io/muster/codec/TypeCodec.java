@@ -5,15 +5,19 @@ import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec of one Java type, built at deployment by {@link Codecs#of(Type, String)}. Immutable and thread-safe.
+ * The codec of one Java type, built at deployment by {@link Codecs#of(Type, String)}. Thread-safe.
  *
  * @param <T> the type
  */
 public final class TypeCodec<T> {
+    private static final int CAPACITY_MAX = 128;
+
     private final Type type;
     private final String where;
     private final Shape<T> shape;
     private final boolean immutable;
+    // The first size of a buffer. It is only a hint, so threads may race for it.
+    private int capacity;
 
     TypeCodec(Type type, String where, Shape<T> shape) {
         this.type = type;
@@ -39,9 +43,13 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if it breaks a rule that its type cannot express
      */
     public byte[] encode(@Nullable T value) {
-        Packer out = new Packer();
+        Packer out = new Packer(capacity);
         out.beSorted();
         write(out, value);
+        int needed = Math.min(CAPACITY_MAX, out.size() + Long.BYTES);
+        if (needed > capacity) {
+            capacity = needed;
+        }
         return out.toByteArray();
     }
 
@@ -52,7 +60,12 @@ public final class TypeCodec<T> {
      * @throws MalformedValueException if they are not a value of this type
      */
     public @Nullable T decode(byte[] bytes) {
-        Unpacker in = new Unpacker(bytes);
+        return decode(bytes, 0);
+    }
+
+    /** Decodes a value that must fill the bytes from an offset to the end. */
+    public @Nullable T decode(byte[] bytes, int offset) {
+        Unpacker in = new Unpacker(bytes, offset, bytes.length - offset);
         T value = read(in);
         in.finish();
         return value;

@@ -78,9 +78,15 @@ record NodeComponents(
     /** Returns the keys of the nodes that vote in any static group. */
     Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();
-        staticGroups()
-                .forEach(status ->
-                        keys.addAll(status.membership().electorate().voters().keys()));
+        table.staticGroups().values().stream()
+                .map(unit -> unit.driver()
+                        .snapshot()
+                        .status()
+                        .membership()
+                        .electorate()
+                        .voters())
+                .distinct()
+                .forEach(voters -> keys.addAll(voters.keys()));
         return keys;
     }
 

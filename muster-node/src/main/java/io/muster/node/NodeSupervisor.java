@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.muster.ClusterEvent;
 import io.muster.CommandId;
+import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.discovery.Discovery;
@@ -16,6 +17,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
+import io.muster.node.membership.LeaderBalancer;
 import io.muster.node.peer.AddressBook;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.NodeContext;
@@ -72,6 +74,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private final FailureDetector failureDetector;
     private @Nullable GroupReconciler keeper;
     private @Nullable ShardDirectory directory;
+    private final @Nullable LeaderBalancer balancer;
 
     NodeSupervisor(
             NodeContext context,
@@ -90,6 +93,18 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         this.health = health;
         this.admission = admission;
         this.events = events;
+        boolean balances = config.text(ConfigKeys.named("muster.leadership.balance"))
+                .map(Boolean::valueOf)
+                .orElse(true);
+        this.balancer = balances
+                ? new LeaderBalancer(
+                        context.self(),
+                        config.timing(),
+                        peer -> context.responsive(peer)
+                                && peerAdmission.peerRegistry().mayLead(peer)
+                                && peerAdmission.peerRegistry().eagerness(peer)
+                                        == config.leadership().eagerness())
+                : null;
     }
 
     /** Told before the threads start; the keeper is null if no groups can be created. */
@@ -130,6 +145,12 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         failureDetector.tick(now, this);
         if (directory != null) {
             directory.tick(now);
+        }
+        if (parts != null && balancer != null && !health.isStopping() && balancer.isDue(now)) {
+            balancer.check(parts.groups().entrySet().stream()
+                    .filter(group -> !group.getKey().startsWith("muster-"))
+                    .map(Map.Entry::getValue)
+                    .toList());
         }
         if (keeper != null) {
             keeper.tick(now);

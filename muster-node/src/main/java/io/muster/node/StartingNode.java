@@ -19,7 +19,6 @@ import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
 import io.muster.node.bootstrap.StartupPhase;
-import io.muster.node.client.AsyncReads;
 import io.muster.node.client.Watches;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.GroupIds;
@@ -310,7 +309,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group of a node that has no cluster yet; looks for the real one at each call. */
-    private final class Waiting implements Group, AsyncReads {
+    private final class Waiting implements Group {
         private final String name;
         private final @Nullable ClientSession session;
 
@@ -377,10 +376,8 @@ final class StartingNode implements RunningNode {
         }
 
         @Override
-        public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
-            return opened == null
-                    ? CompletableFuture.failedFuture(notReady(null))
-                    : ((AsyncReads) real()).readLater(options, query);
+        public <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
+            return opened == null ? CompletableFuture.failedFuture(notReady(null)) : real().readAsync(options, query);
         }
 
         @Override

@@ -89,7 +89,12 @@ public final class RecordFormat {
     }
 
     private static void seal(ByteBuffer target, int start) {
-        target.putInt(start, crc(target, start + 4, target.position() - start - 4));
+        // The writer owns the buffer, so the range needs no slice.
+        int end = target.position();
+        int limit = target.limit();
+        CRC32C crc = new CRC32C();
+        crc.update(target.position(start + 4).limit(end));
+        target.limit(limit).putInt(start, (int) crc.getValue());
     }
 
     /**

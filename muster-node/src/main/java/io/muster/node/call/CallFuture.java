@@ -1,26 +1,55 @@
 package io.muster.node.call;
 
 import io.muster.node.env.NodeEnvironment;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a call, which never runs the caller's code on a thread of the node.
  *
- * <p>A thread that waits in {@link #get} is unparked and completes the future itself. Otherwise a new virtual thread
+ * <p>A thread that waits in {@link #get} is unparked and completes the future itself. Otherwise a virtual thread
  * completes it.
  */
 public final class CallFuture<T> extends CompletableFuture<T> {
     /** Outcome that has been settled, though the future may not show it yet. */
-    private record Settled(@Nullable Object value, @Nullable Throwable failure) {}
+    private final class Settled implements Runnable {
+        private final @Nullable T value;
+        private final @Nullable Throwable failure;
+
+        Settled(@Nullable T value, @Nullable Throwable failure) {
+            this.value = value;
+            this.failure = failure;
+        }
+
+        /** Makes the future show this outcome. */
+        @Override
+        public void run() {
+            if (failure != null) {
+                completeExceptionally(failure);
+            } else {
+                complete(value);
+            }
+        }
+    }
+
+    private static final VarHandle STATE;
+
+    static {
+        try {
+            STATE = MethodHandles.lookup().findVarHandle(CallFuture.class, "state", Object.class);
+        } catch (ReflectiveOperationException e) {
+            throw new ExceptionInInitializerError(e);
+        }
+    }
 
     private final NodeEnvironment environment;
     // null, the thread that waits, or a Settled
-    private final AtomicReference<@Nullable Object> state = new AtomicReference<>();
+    private volatile @Nullable Object state;
 
     public CallFuture(NodeEnvironment environment) {
         this.environment = environment;
@@ -46,32 +75,23 @@ public final class CallFuture<T> extends CompletableFuture<T> {
 
     /** Whether the outcome is settled. */
     public boolean settled() {
-        return state.get() instanceof Settled;
+        return state instanceof CallFuture<?>.Settled;
     }
 
     private boolean settle(Settled outcome) {
         while (true) {
-            Object seen = state.get();
-            if (seen instanceof Settled) {
+            Object seen = state;
+            if (seen instanceof CallFuture<?>.Settled) {
                 return false;
             }
-            if (state.compareAndSet(seen, outcome)) {
+            if (STATE.compareAndSet(this, seen, (Object) outcome)) {
                 if (seen instanceof Thread waiter) {
                     environment.unpark(waiter);
                 } else {
-                    environment.run("muster-answer", () -> show(outcome));
+                    environment.answer(outcome);
                 }
                 return true;
             }
-        }
-    }
-
-    @SuppressWarnings("unchecked")
-    private void show(Settled outcome) {
-        if (outcome.failure != null) {
-            completeExceptionally(outcome.failure);
-        } else {
-            complete((T) outcome.value);
         }
     }
 
@@ -81,23 +101,24 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             return;
         }
         Thread self = Thread.currentThread();
-        if (!state.compareAndSet(null, self)) {
-            if (state.get() instanceof Settled outcome) {
-                show(outcome);
+        if (!STATE.compareAndSet(this, (Object) null, (Object) self)) {
+            if (state instanceof CallFuture<?>.Settled outcome) {
+                outcome.run();
             }
             return;
         }
         boolean bounded = nanos < Long.MAX_VALUE;
         long deadline = environment.nanoTime() + nanos;
-        while (state.get() == self && !isDone()) {
+        while (state == self && !isDone()) {
             long left = bounded ? deadline - environment.nanoTime() : Long.MAX_VALUE;
             if (left <= 0 || self.isInterrupted()) {
                 break;
             }
             environment.park(this, left);
         }
-        if (!state.compareAndSet(self, null) && state.get() instanceof Settled outcome) {
-            show(outcome);
+        if (!STATE.compareAndSet(this, (Object) self, (Object) null)
+                && state instanceof CallFuture<?>.Settled outcome) {
+            outcome.run();
         } else if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -114,6 +135,9 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         long nanos = unit.toNanos(timeout);
         long start = environment.nanoTime();
         await(nanos);
+        if (isDone()) {
+            return super.get();
+        }
         return super.get(Math.max(0, nanos - (environment.nanoTime() - start)), TimeUnit.NANOSECONDS);
     }
 
@@ -129,8 +153,8 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             }
         }
         try {
-            if (state.get() instanceof Settled outcome) {
-                show(outcome);
+            if (state instanceof CallFuture<?>.Settled outcome) {
+                outcome.run();
             }
             return super.join();
         } finally {
@@ -158,7 +182,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
     }
 
     private boolean ended(boolean byThis) {
-        if (state.get() instanceof Thread waiter) {
+        if (state instanceof Thread waiter) {
             environment.unpark(waiter);
         }
         return byThis;

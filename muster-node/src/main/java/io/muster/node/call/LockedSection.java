@@ -103,7 +103,7 @@ public final class LockedSection {
                             completeExceptionally(failure);
                         }
                     },
-                    task -> environment.run("muster-answer", task));
+                    environment::answer);
         }
 
         private void rejectWait() {

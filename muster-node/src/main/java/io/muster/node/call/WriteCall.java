@@ -5,7 +5,7 @@ import io.muster.CommandResult;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
 import io.muster.raft.EntryKind;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  * between DEFINITE and UNKNOWN.
  */
 public final class WriteCall extends Request implements Waiter {
+    private static final AtomicIntegerFieldUpdater<WriteCall> OVER =
+            AtomicIntegerFieldUpdater.newUpdater(WriteCall.class, "over");
+
     public final EntryKind kind;
     /** Size that was admitted. */
     public final int bytes;
 
-    /** The envelope, without a time. Its bytes never change: a proposal of it may be on its way to disk. */
+    /** The envelope. Its bytes never change once it was {@link #attempted}. */
     public volatile byte[] envelope;
 
     public volatile CommandId id;
@@ -38,7 +41,7 @@ public final class WriteCall extends Request implements Waiter {
 
     public final CallFuture<CommandResult> future;
     // the place is free before the caller hears of it: else its next call could find its own place taken
-    private final AtomicBoolean over = new AtomicBoolean();
+    private volatile int over;
     private final @Nullable CallLimiter admission;
 
     /** Order of arrival at the loop. */
@@ -57,6 +60,9 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public boolean ambiguous;
 
+    /** Whether the envelope has been proposed or forwarded. */
+    @ConfinedTo("loop")
+    public boolean attempted;
     /** An attempt is on its way. */
     @ConfinedTo("loop")
     public boolean underway;
@@ -120,12 +126,12 @@ public final class WriteCall extends Request implements Waiter {
 
     /** Whether the caller has its answer. */
     public boolean settled() {
-        return over.get();
+        return over != 0;
     }
 
     /** Answers the caller with a result. On any thread. */
     public void succeed(long index, byte[] result) {
-        if (over.compareAndSet(false, true)) {
+        if (OVER.compareAndSet(this, 0, 1)) {
             NodeSession own = session;
             if (own != null && kind == EntryKind.COMMAND) {
                 own.resolve(id.sequence());
@@ -137,7 +143,7 @@ public final class WriteCall extends Request implements Waiter {
 
     /** Answers the caller with a failure; its id stays reserved for a retry. On any thread. */
     public boolean fail(MusterException failure) {
-        boolean first = over.compareAndSet(false, true);
+        boolean first = OVER.compareAndSet(this, 0, 1);
         if (first) {
             leave();
             future.settleFailure(failure);

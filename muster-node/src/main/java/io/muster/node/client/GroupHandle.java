@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It encodes and checks a call on the caller's thread and passes it to the event loop.
  */
-public final class GroupHandle implements Group, AsyncReads {
+public final class GroupHandle implements Group {
     /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -64,6 +64,7 @@ public final class GroupHandle implements Group, AsyncReads {
     private final NodeSessions sessions;
     private final CallLimiter admission;
     private final Mailbox<Request> requests;
+    private final BooleanSupplier collectsWrites;
     private final NodeMetrics metrics;
     private final NodeEnvironment environment;
     private final GroupReads reads;
@@ -77,6 +78,7 @@ public final class GroupHandle implements Group, AsyncReads {
             CommandHandler handler,
             CallLimiter admission,
             Mailbox<Request> requests,
+            BooleanSupplier collectsWrites,
             GroupReads reads,
             Supplier<ClusterStatus> status) {
         this.id = groupContext.id();
@@ -87,6 +89,7 @@ public final class GroupHandle implements Group, AsyncReads {
         this.sessions = groupContext.sessions();
         this.admission = admission;
         this.requests = requests;
+        this.collectsWrites = collectsWrites;
         this.metrics = groupContext.node().metrics();
         this.environment = groupContext.environment();
         this.reads = reads;
@@ -177,11 +180,14 @@ public final class GroupHandle implements Group, AsyncReads {
         refusal = entry.waits
                 ? admission.enter(call.bytes, call.id, call.deadline)
                 : admission.enter(call.bytes, call.id);
-        if (refusal == null && !requests.offer(call)) {
+        if (refusal == null && !requests.leave(call)) {
             admission.leave(call.bytes);
             refusal = full(call.id);
         }
         if (refusal == null) {
+            if (!collectsWrites.getAsBoolean()) {
+                requests.ring();
+            }
             lifetime.answer(call);
         }
         return refusal == null ? new Submitted(named.id, call.future) : refused(named, refusal);
@@ -311,8 +317,8 @@ public final class GroupHandle implements Group, AsyncReads {
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
-        return reads.readLater(options, GroupReads.NO_SESSION, query);
+    public <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
+        return reads.readAsync(options, GroupReads.NO_SESSION, query);
     }
 
     /** Waits until this node has applied all that is committed now. */

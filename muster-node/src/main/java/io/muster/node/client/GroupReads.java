@@ -169,13 +169,13 @@ public final class GroupReads {
         }
 
         /** Asks the loop for what is missing. */
-        CallFuture<Boolean> ask(boolean waits) {
+        CallFuture<Boolean> ask(CallFuture<Boolean> mayRun, boolean waits) {
             if (level == Consistency.BOUNDED && confirmed && deadline - environment.nanoTime() <= 0) {
                 throw new ReadTimeoutException("no confirmation from the quorum was recent enough");
             }
             ReadLeases.Lease lease = level == Consistency.LEASE ? lease() : null;
             if (lease != null) {
-                return GroupReads.this.ask(ReadCall.Need.INDEX, lease.index(), deadline, waits);
+                return GroupReads.this.ask(ReadCall.Need.INDEX, lease.index(), deadline, mayRun, waits);
             }
             ReadCall.Need need =
                     switch (level) {
@@ -184,7 +184,7 @@ public final class GroupReads {
                         case LINEARIZABLE, BOUNDED, LOCAL -> ReadCall.Need.QUORUM;
                     };
             confirmed = true;
-            return GroupReads.this.ask(need, seen, deadline, waits);
+            return GroupReads.this.ask(need, seen, deadline, mayRun, waits);
         }
 
         T answer() {
@@ -242,7 +242,7 @@ public final class GroupReads {
         while (true) {
             try {
                 while (!reading.mayRead()) {
-                    await(reading.ask(true), reading.deadline);
+                    await(reading.ask(new CallFuture<>(environment), true), reading.deadline);
                 }
                 T answer = reading.answer();
                 if (reading.stillTrue()) {
@@ -258,7 +258,7 @@ public final class GroupReads {
     void catchUp(Duration timeout) {
         LockedSection.forbid("an administration call");
         long deadline = environment.nanoTime() + timeout.toNanos();
-        await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, true), deadline);
+        await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, new CallFuture<>(environment), true), deadline);
     }
 
     private void await(CallFuture<Boolean> mayRun, long deadline) {
@@ -277,12 +277,13 @@ public final class GroupReads {
     }
 
     /** Asks the loop; whoever gets the future must leave the door when it is settled. */
-    private CallFuture<Boolean> ask(ReadCall.Need need, long index, long deadline, boolean waits) {
+    private CallFuture<Boolean> ask(
+            ReadCall.Need need, long index, long deadline, CallFuture<Boolean> mayRun, boolean waits) {
         MusterException shut = waits ? admission.enter(0, null, deadline) : admission.enter(0, null);
         if (shut != null) {
             throw shut;
         }
-        ReadCall call = new ReadCall(group, need, index, new CallFuture<>(environment), deadline);
+        ReadCall call = new ReadCall(group, need, index, mayRun, deadline);
         if (requests.offer(call)) {
             MusterException gone = lifetime.gone(null);
             if (gone != null) {
@@ -301,31 +302,54 @@ public final class GroupReads {
     }
 
     /** Reads without waiting on this thread; the query runs apart from it. */
-    <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, long seen, Supplier<T> query) {
+    <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, long seen, Supplier<T> query) {
         Reading<T> reading = new Reading<>(options, seen, query);
-        return LockedSection.start(environment, () -> later(reading));
+        return LockedSection.start(environment, () -> {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            start(reading, result);
+            return result;
+        });
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> later(Reading<T> reading) {
-        CompletableFuture<Boolean> turn;
+    private <T extends @Nullable Object> void start(Reading<T> reading, CompletableFuture<T> result) {
         try {
             if (reading.mayRead()) {
-                CallFuture<Boolean> now = new CallFuture<>(environment);
-                now.settle(true);
-                turn = now;
-            } else {
-                turn = reading.ask(false)
-                        .whenComplete((may, failure) -> admission.leave(0))
-                        .thenApply(may -> reading.mayRead());
+                environment.answer(() -> finish(reading, result, true));
+                return;
             }
+            // The stage is added before the loop knows the call, so that the query never runs on this thread.
+            CallFuture<Boolean> mayRun = new CallFuture<>(environment);
+            CompletableFuture<Boolean> unused = mayRun.whenComplete((may, failure) -> {
+                admission.leave(0);
+                if (failure == null) {
+                    finish(reading, result, false);
+                } else {
+                    fail(reading, result, failure);
+                }
+            });
+            unused = reading.ask(mayRun, false);
         } catch (MusterException e) {
-            return CompletableFuture.failedFuture(reading.told(e));
+            fail(reading, result, e);
         }
-        return turn.exceptionally(failure -> {
-                    Throwable cause = causeOf(failure);
-                    throw new CompletionException(cause instanceof MusterException ours ? reading.told(ours) : cause);
-                })
-                .thenCompose(may -> run(reading, may));
+    }
+
+    private <T extends @Nullable Object> void finish(Reading<T> reading, CompletableFuture<T> result, boolean proven) {
+        try {
+            if (proven || reading.mayRead()) {
+                T answer = reading.answer();
+                if (reading.stillTrue()) {
+                    result.complete(answer);
+                    return;
+                }
+            }
+            start(reading, result);
+        } catch (Throwable e) {
+            fail(reading, result, e);
+        }
+    }
+
+    private static void fail(Reading<?> reading, CompletableFuture<?> result, Throwable failure) {
+        result.completeExceptionally(failure instanceof MusterException ours ? reading.told(ours) : failure);
     }
 
     /** What a stage that came before has failed with. */
@@ -333,26 +357,12 @@ public final class GroupReads {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> run(Reading<T> reading, boolean may) {
-        if (may) {
-            try {
-                T answer = reading.answer();
-                if (reading.stillTrue()) {
-                    return CompletableFuture.completedFuture(answer);
-                }
-            } catch (MusterException e) {
-                return CompletableFuture.failedFuture(reading.told(e));
-            }
-        }
-        return later(reading);
-    }
-
     /** Completes when this node has applied an index. */
     CompletableFuture<Long> whenApplied(long index, Duration timeout) {
         long deadline = environment.nanoTime() + timeout.toNanos();
         CallFuture<Boolean> applied;
         try {
-            applied = ask(ReadCall.Need.INDEX, index, deadline, false);
+            applied = ask(ReadCall.Need.INDEX, index, deadline, new CallFuture<>(environment), false);
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group bound to a client session, which records the index that each call has seen. */
-final class SessionGroup implements Group, AsyncReads {
+final class SessionGroup implements Group {
     private static final UUID UNKNOWN = new UUID(0, 0);
 
     private final GroupHandle group;
@@ -141,9 +141,9 @@ final class SessionGroup implements Group, AsyncReads {
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> readLater(ReadOptions options, Supplier<T> query) {
+    public <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
         Noting<T> noting = new Noting<>(query);
-        return reads.readLater(options, seen(), noting).thenApply(answer -> {
+        return reads.readAsync(options, seen(), noting).thenApply(answer -> {
             saw(noting.index);
             return answer;
         });

@@ -36,7 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface NodeEnvironment {
     /** Sockets, files, clocks and threads as they are. */
-    NodeEnvironment REAL = new NodeEnvironment() {};
+    NodeEnvironment REAL = new NodeEnvironment() {
+        @Override
+        public void answer(Runnable task) {
+            AnswerRunner.PROCESS.submit(task);
+        }
+    };
 
     /**
      * Opens the connections of a node.
@@ -126,6 +131,11 @@ public interface NodeEnvironment {
         ShortTasks.PROCESS.run(name, task);
     }
 
+    /** Like {@link #run}, for a task that completes a caller's future. Such tasks may share a thread. */
+    default void answer(Runnable task) {
+        run(AnswerRunner.THREAD, task);
+    }
+
     /** Like {@link #run}, for a task that may wait for calls of the node. */
     default void runBlocking(String name, Runnable task) {
         run(name, task);
@@ -174,7 +184,7 @@ public interface NodeEnvironment {
      * @param nanos longest time to wait
      */
     default void park(Object blocker, long nanos) {
-        LockSupport.parkNanos(blocker, nanos);
+        CoarseParking.PROCESS.park(blocker, nanos);
     }
 
     /** Ends the wait of a thread in {@link #park}. */

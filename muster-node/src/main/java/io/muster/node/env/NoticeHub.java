@@ -26,7 +26,7 @@ public final class NoticeHub {
     private final NodeEnvironment environment;
     private final ReentrantLock lock = new ReentrantLock();
     // Replaced on change, so that the applier can start deliveries after it has released the lock.
-    private List<Subscription> subscriptions = List.of();
+    private volatile List<Subscription> subscriptions = List.of();
     private long applied;
 
     /** A published object and the log index of its command. */
@@ -68,6 +68,11 @@ public final class NoticeHub {
      */
     public void applied(long index, List<Notice> notices) {
         hand(index, notices, false);
+    }
+
+    /** Returns whether the group has a subscriber on this node. */
+    public boolean hasSubscribers() {
+        return !subscriptions.isEmpty();
     }
 
     /** Reports that the state was replaced by the one at an index. Applier only. */

@@ -10,6 +10,9 @@ import java.time.Duration;
  * <p>Ticks are absolute, so a delayed loop catches up with a single tick. Immutable.
  */
 public final class TickClock {
+    /** The time that is set aside for each election when all groups of a node elect at once. */
+    private static final long ELECTION_NANOS = 300_000;
+
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
 
@@ -66,7 +69,8 @@ public final class TickClock {
                 jitter,
                 patience,
                 ticks(BINDING.toNanos()) + 1,
-                (int) lease);
+                (int) lease,
+                0);
     }
 
     /** How long a node has said nothing when it counts as silent, in nanoseconds. */
@@ -76,5 +80,10 @@ public final class TickClock {
 
     private int ticks(long nanos) {
         return Math.toIntExact(Math.max(1, (nanos + tickNanos - 1) / tickNanos));
+    }
+
+    /** Returns the ticks that the elections of so many groups need, so that they do not queue up and time out. */
+    public int spreadTicks(int groups) {
+        return (int) (groups * ELECTION_NANOS / tickNanos);
     }
 }

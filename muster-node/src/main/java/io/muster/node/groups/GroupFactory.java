@@ -127,13 +127,14 @@ public record GroupFactory(
                     ? gone
                     : health.localReadRefusal(driver.snapshot().recovered());
         });
-        GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, () -> {
-            GroupException gone = lifetime.gone(null);
-            if (gone != null) {
-                throw gone;
-            }
-            return view.status(name, driver.snapshot(), state, environment.nanoTime());
-        });
+        GroupHandle handle = new GroupHandle(
+                groupContext, handler, admission, loop.requests(), driver::collectsWrites, reads, () -> {
+                    GroupException gone = lifetime.gone(null);
+                    if (gone != null) {
+                        throw gone;
+                    }
+                    return view.status(name, driver.snapshot(), state, environment.nanoTime());
+                });
         handle.localWhile(driver.placement()::holds);
         waiting.lookAt(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
@@ -163,7 +164,8 @@ public record GroupFactory(
                 node.self(),
                 group,
                 Membership.NONE,
-                clock.timing(config().timing(), config().leadership().patience()),
+                clock.timing(config().timing(), config().leadership().patience())
+                        .withSpread(clock.spreadTicks(group < 0 ? 0 : declared)),
                 environment.limits(limits),
                 random.nextLong(),
                 config().membership().witness());

@@ -169,7 +169,7 @@ public final class GroupReconciler {
         }
         if (question == null) {
             ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(patience));
-            asked = list.handle().readLater(options, () -> true);
+            asked = list.handle().readAsync(options, () -> true);
         } else if (question.isDone()) {
             asked = null;
             level = !question.isCompletedExceptionally();

@@ -3,7 +3,9 @@ package io.muster.node.groups;
 import io.muster.node.client.GroupHandle;
 import io.muster.node.client.Watches;
 import io.muster.node.loop.GroupDriver;
+import io.muster.node.membership.LeaderBalancer;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.raft.Status;
 
 /**
  * The components of one group that runs on this node.
@@ -13,4 +15,15 @@ import io.muster.node.state.GroupStateMachine;
  * @param handle is used by callers
  * @param watches conditions that callers wait for
  */
-public record LocalGroup(GroupDriver driver, GroupStateMachine state, GroupHandle handle, Watches watches) {}
+public record LocalGroup(GroupDriver driver, GroupStateMachine state, GroupHandle handle, Watches watches)
+        implements LeaderBalancer.Movable {
+    @Override
+    public Status status() {
+        return driver.snapshot().status();
+    }
+
+    @Override
+    public void transferTo(long node) {
+        driver.coordinator().placement().yieldTo(node);
+    }
+}

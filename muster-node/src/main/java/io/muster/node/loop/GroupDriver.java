@@ -54,8 +54,6 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class GroupDriver {
     private static final int REMOTE_MAX = 65_536;
-    /** With more bytes than this before the state machine the next ones may wait for what comes of them. */
-    private static final long APPLYING_MIN = 1 << 16;
 
     private final GroupContext groupContext;
     private final GroupOutlets outlets;
@@ -69,6 +67,7 @@ public final class GroupDriver {
     private final LeadershipTracker leadership;
 
     private final ReadLeases readLeases = new ReadLeases();
+    private final ApplyHandoff handoff;
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
@@ -88,6 +87,7 @@ public final class GroupDriver {
     public GroupDriver(GroupContext groupContext, GroupOutlets outlets) {
         this.groupContext = groupContext;
         this.outlets = outlets;
+        this.handoff = new ApplyHandoff(groupContext, outlets);
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
@@ -208,6 +208,11 @@ public final class GroupDriver {
 
     public PublishedStatus snapshot() {
         return publisher.published();
+    }
+
+    /** Returns whether a new write need not wake the loop; on any thread. */
+    public boolean collectsWrites() {
+        return proposals.collects();
     }
 
     /** What callers may read by. */
@@ -392,7 +397,7 @@ public final class GroupDriver {
         boolean more = true;
         while (more) {
             calls.turn(now);
-            proposals.flush();
+            proposals.flush(replica.isSyncing(), outlets.tick());
             reads.turn(now);
             // Before any message leaves: every lease read must see an announced commit, and no vote or
             // transfer leaves a leader that still reads by itself
@@ -407,13 +412,15 @@ public final class GroupDriver {
             changed = false;
             publish();
         }
-        groupContext.state().awaited(reads.awaitsState() || applying > APPLYING_MIN);
+        handoff.finish(leadership.leads(), reads.awaitsState(), applying);
         busy = false;
     }
 
     /** The first tick that it needs, unless something happens before. */
     long due() {
-        return calls.waits() || reads.waits() ? steps.given() + 1 : replica.due();
+        return calls.waits() || reads.waits() || proposals.batched() > 0 || handoff.waits()
+                ? steps.given() + 1
+                : replica.due();
     }
 
     private void carryOut(Effect effect) {
@@ -427,13 +434,7 @@ public final class GroupDriver {
                     outlets.send(send.message());
                 }
             }
-            case Effect.Apply apply ->
-                outlets.applier(groupContext.id())
-                        .offer(new ApplyTask.Entries(
-                                groupContext.id(),
-                                groupContext.state(),
-                                apply.entries(),
-                                proposals.taken(apply.entries(), lost)));
+            case Effect.Apply apply -> handoff.add(apply.entries(), proposals.taken(apply.entries(), lost));
             case Effect.Fetch fetch ->
                 outlets.log()
                         .offer(new LogTask.Fetch(

@@ -25,17 +25,27 @@ final class GroupScheduler {
     private long[] due = new long[0];
     private List<GroupDriver> busy = new ArrayList<>();
     private List<GroupDriver> finishing = new ArrayList<>();
+    private final List<GroupDriver> added = new ArrayList<>();
     private int next;
 
     void add(GroupDriver group) {
-        groups = Arrays.copyOf(groups, groups.length + 1);
-        groups[groups.length - 1] = group;
-        Arrays.sort(groups, Comparator.comparingInt(GroupDriver::id));
-        place();
+        added.add(group);
+    }
+
+    /** Sorts in the groups that were added, all at once: a node may start with thousands. */
+    private void mergeAdded() {
+        if (!added.isEmpty()) {
+            added.addAll(Arrays.asList(groups));
+            added.sort(Comparator.comparingInt(GroupDriver::id));
+            groups = added.toArray(GroupDriver[]::new);
+            added.clear();
+            place();
+        }
     }
 
     /** Not while the turn is being ended. */
     void remove(GroupDriver group) {
+        mergeAdded();
         groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);
         busy.remove(group);
         next = 0;
@@ -52,6 +62,7 @@ final class GroupScheduler {
 
     @Nullable
     GroupDriver find(int id) {
+        mergeAdded();
         int low = 0;
         int high = groups.length - 1;
         while (low <= high) {
@@ -70,6 +81,7 @@ final class GroupScheduler {
     }
 
     void forEach(Consumer<GroupDriver> what) {
+        mergeAdded();
         for (GroupDriver group : groups) {
             what.accept(group);
         }
@@ -77,6 +89,7 @@ final class GroupScheduler {
 
     /** Gives a tick to whoever needs it, and to some whose turn it is. */
     void tick(long tick) {
+        mergeAdded();
         int turns = 1 + groups.length / ROUND;
         for (int i = 0; i < groups.length; i++) {
             int after = i - next;
@@ -94,6 +107,7 @@ final class GroupScheduler {
 
     /** Ends the turn for all that had a part in it; tells the highest term among them. */
     long finish() {
+        mergeAdded();
         long term = 0;
         List<GroupDriver> all = busy;
         busy = finishing;

@@ -6,6 +6,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.RefusalMapper;
+import io.muster.node.env.AnswerRunner;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.Input;
 import io.muster.raft.Refusal;
@@ -205,8 +206,13 @@ final class PendingReads {
             readLeases.levelWith(next.asked);
             admitted.accept(next.index);
         }
-        for (ReadCall call : next.calls) {
-            call.mayRun.settle(true);
+        boolean batch = AnswerRunner.PROCESS.beginBatch();
+        try {
+            for (ReadCall call : next.calls) {
+                call.mayRun.settle(true);
+            }
+        } finally {
+            AnswerRunner.PROCESS.endBatch(batch);
         }
     }
 

@@ -120,6 +120,11 @@ public final class LeaderPlacement {
         }
     }
 
+    /** Transfers leadership to a voter, and ignores a refusal. */
+    public void yieldTo(long key) {
+        transfer(key, refusal -> {});
+    }
+
     /** Begins a transfer to the given voter, or to the most suitable one if the key is 0. */
     void transfer(long key, MembershipCoordinator.Answer answer) {
         long target = key == 0 ? bestTarget() : key;

@@ -9,6 +9,7 @@ import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
+import io.muster.node.env.AnswerRunner;
 import io.muster.node.env.NodeMetrics;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -171,6 +172,25 @@ public final class Applier implements Duty {
         metrics.telemetry().apply().record(applyProgress.now() - began);
         metrics.applied(results.length);
         List<AppliedCall> rest = covered == 0 ? null : passed(task, covered);
+        boolean batch = AnswerRunner.PROCESS.beginBatch();
+        try {
+            rest = answer(task, covered, results, rest);
+        } finally {
+            AnswerRunner.PROCESS.endBatch(batch);
+        }
+        long last = task.entries.get(task.entries.size() - 1).index();
+        if (rest != null) {
+            loop.offer(new LoopEvent.Applied(task.group, last, rest));
+        } else if (loop.leave(new LoopEvent.Applied(task.group, last, List.of())) && task.state.awaited()) {
+            loop.ring();
+        }
+        return covered < task.entries.size();
+    }
+
+    /** Answers the callers on this node, and returns the calls that the loop must answer. */
+    private @Nullable List<AppliedCall> answer(
+            ApplyTask.Entries task, int covered, Applied[] results, @Nullable List<AppliedCall> passed) {
+        List<AppliedCall> rest = passed;
         for (int i = 0; i < results.length; i++) {
             Waiter waiter = task.waiters[covered + i];
             if (waiter == null) {
@@ -184,13 +204,7 @@ public final class Applier implements Duty {
                 rest.add(new AppliedCall(waiter, results[i].index(), results[i]));
             }
         }
-        long last = task.entries.get(task.entries.size() - 1).index();
-        if (rest != null) {
-            loop.offer(new LoopEvent.Applied(task.group, last, rest));
-        } else if (loop.leave(new LoopEvent.Applied(task.group, last, List.of())) && task.state.awaited()) {
-            loop.ring();
-        }
-        return covered < task.entries.size();
+        return rest;
     }
 
     /** What came of these nobody knows here; whoever waits asks again under the same id. */

@@ -31,7 +31,7 @@ public final class OrphanedGroups {
         this.storage = storage;
         this.ids = new TreeSet<>(storage.log().groups());
         ids.addAll(storage.snapshots().groups());
-        ids.removeAll(running);
+        running.forEach(ids::remove);
         ids.removeIf(id -> creates && id < 0);
     }
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches this leader's proposals and tracks them until they are applied.
  *
- * <p>All proposals of one loop iteration become one append and one frame per follower.
+ * <p>All proposals of one loop iteration become one append and one frame per follower. While the leader's disk syncs
+ * the previous append, the batch stays open for up to one tick: its entries could not be applied any sooner.
  */
 @ConfinedTo("loop")
 public final class ProposalBatcher {
@@ -36,6 +37,9 @@ public final class ProposalBatcher {
     private List<Proposal> batch = new ArrayList<>();
     private int batchBytes;
     private long tokens;
+    private long millis;
+    private long syncingSince;
+    private volatile boolean collects;
     // in the order of their tokens, which is the order in which the replica answers
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
     // in the order of their indexes
@@ -52,9 +56,10 @@ public final class ProposalBatcher {
         this.replica = replica;
     }
 
-    /** Adds to the batch of this turn. */
+    /** Adds to the batch. The envelope is given away, and gets the time of the batch. */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
-        batch.add(new Proposal(++tokens, kind, Envelope.stamped(envelope, clock.millis())));
+        millis = batch.isEmpty() ? clock.millis() : millis;
+        batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, millis)));
         asked.addLast(waiter);
         batchBytes += envelope.length;
         if (batch.size() >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
@@ -81,11 +86,32 @@ public final class ProposalBatcher {
         return batchBytes;
     }
 
-    /** Gives the batch to the replica. */
-    public void flush() {
+    /** Gives the batch to the replica, unless the disk has been syncing only since this tick. */
+    public void flush(boolean syncing, long tick) {
+        if (!syncing || !collects) {
+            syncingSince = tick;
+        }
+        if (!syncing || syncingSince != tick) {
+            syncingSince = tick;
+            flush();
+        }
+        if (collects != syncing) {
+            collects = syncing;
+        }
+    }
+
+    /**
+     * Returns whether the loop will wake when the disk has synced; on any thread. A caller asks after it has left its
+     * write, and the loop looks for writes after it has changed the answer, so one of them sees the other.
+     */
+    public boolean collects() {
+        return collects;
+    }
+
+    private void flush() {
         if (!batch.isEmpty()) {
             List<Proposal> full = batch;
-            batch = new ArrayList<>(Math.min(BATCH_ENTRIES, full.size() * 2));
+            batch = new ArrayList<>(full.size());
             batchBytes = 0;
             replica.accept(new Input.Proposed(full));
         }

@@ -137,7 +137,9 @@ public final class WriteRouter {
         }
         if (full == null) {
             call.underway = true;
-            proposals.propose(call, call.kind, call.envelope);
+            // An earlier attempt may still be on its way to a disk or a socket.
+            proposals.propose(call, call.kind, call.attempted ? call.envelope.clone() : call.envelope);
+            call.attempted = true;
         } else {
             // until there is room, or another leader
             refused(call, full, now);
@@ -157,6 +159,7 @@ public final class WriteRouter {
         Call.Propose propose = new Call.Propose(group, token, (int) left, call.kind.code(), envelope);
         if (node.send(leader, propose)) {
             call.underway = true;
+            call.attempted = true;
             call.token = token;
             call.peer = leader;
             remote.put(token, call);

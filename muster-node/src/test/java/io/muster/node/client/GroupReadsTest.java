@@ -226,7 +226,7 @@ class GroupReadsTest {
     void laterReadsTakeTheSameWay() {
         lease(200, 0);
         List<Long> times = new ArrayList<>();
-        var answer = reads.readLater(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
+        var answer = reads.readAsync(ReadOptions.of(Consistency.LEASE, TIMEOUT), GroupReads.NO_SESSION, () -> {
             times.add(groupContext.now);
             groupContext.now = Math.max(groupContext.now, 200 * MILLI);
             return "x";

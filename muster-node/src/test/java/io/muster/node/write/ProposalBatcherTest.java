@@ -55,13 +55,29 @@ class ProposalBatcherTest {
         proposals.propose(new RemoteCall(7, 1), EntryKind.COMMAND, first);
         propose(2);
         assertEquals(List.of(), given);
-        proposals.flush();
-        proposals.flush();
+        proposals.flush(false, 0);
+        proposals.flush(false, 0);
         assertEquals(1, given.size());
         List<Proposal> batch = given.get(0).proposals();
         assertEquals(2, batch.size());
         assertEquals(MILLIS, ByteBuffer.wrap(batch.get(0).payload().toArray()).getLong());
-        assertEquals(0, ByteBuffer.wrap(first).getLong(), "the envelope of the caller is not touched");
+    }
+
+    @Test
+    void aBatchStaysOpenWhileTheDiskSyncsButNoLongerThanATick() {
+        proposals.flush(true, 5);
+        assertEquals(true, proposals.collects());
+        propose(1);
+        proposals.flush(true, 5);
+        propose(2);
+        proposals.flush(true, 5);
+        assertEquals(List.of(), given);
+        proposals.flush(true, 6);
+        assertEquals(2, given.getFirst().proposals().size());
+        propose(3);
+        proposals.flush(false, 6);
+        assertEquals(2, given.size());
+        assertEquals(false, proposals.collects());
     }
 
     @Test
@@ -78,7 +94,7 @@ class ProposalBatcherTest {
     void eachWaiterIsFoundAtItsEntry() {
         Waiter first = propose(1);
         Waiter second = propose(2);
-        proposals.flush();
+        proposals.flush(false, 0);
         accept(1, 11, 3);
         accept(2, 12, 3);
         assertEquals(2, proposals.waiting());
@@ -92,7 +108,7 @@ class ProposalBatcherTest {
     void aWaiterWhoseEntryWasOverwrittenIsToldThatItIsLost() {
         Waiter overwritten = propose(1);
         Waiter later = propose(2);
-        proposals.flush();
+        proposals.flush(false, 0);
         accept(1, 11, 3);
         accept(2, 14, 5);
         assertArrayEquals(new @Nullable Waiter[] {null}, proposals.taken(List.of(entry(11, 4)), lost::add));
@@ -105,7 +121,7 @@ class ProposalBatcherTest {
         Waiter first = propose(1);
         Waiter second = propose(2);
         Waiter third = propose(3);
-        proposals.flush();
+        proposals.flush(false, 0);
         accept(1, 11, 3);
         assertSame(second, proposals.refused());
         accept(3, 12, 3);
@@ -117,7 +133,7 @@ class ProposalBatcherTest {
     void theEndOfALeadershipLosesWhatWasAppendedAndNothingElse() {
         Waiter appended = propose(1);
         Waiter asked = propose(2);
-        proposals.flush();
+        proposals.flush(false, 0);
         accept(1, 11, 3);
         proposals.leadershipEnded(lost::add);
         assertEquals(List.of(appended), lost);

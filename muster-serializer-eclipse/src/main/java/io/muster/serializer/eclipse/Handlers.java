@@ -51,8 +51,8 @@ final class Handlers {
     }
 
     /**
-     * Fills the hashed and sorted collections after loading. The innermost come first, because the hash code of a key may depend
-     * on a collection inside it.
+     * Fills the hashed and sorted collections after loading. The innermost come first, because the hash code of a
+     * key may depend on a collection inside it.
      */
     void fillCollections() {
         fills.reversed().forEach(Runnable::run);

@@ -8,7 +8,6 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.node.client.AsyncReads;
 import io.muster.read.ReadOptions;
 import io.muster.testing.checker.ClientOracle;
 import io.muster.testing.linear.Recorder;
@@ -265,8 +264,8 @@ public final class Caller {
             read.recorded.failed();
             return read;
         }
-        node.call(running -> ((AsyncReads) running.group(MusterNode.DEFAULT_GROUP))
-                .readLater(ReadOptions.of(level, TIMEOUT), () -> new Seen(state.value(key), state.position()))
+        node.call(running -> running.group(MusterNode.DEFAULT_GROUP)
+                .readAsync(ReadOptions.of(level, TIMEOUT), () -> new Seen(state.value(key), state.position()))
                 .whenComplete((seen, thrown) -> {
                     if (seen == null) {
                         read.refused = true;

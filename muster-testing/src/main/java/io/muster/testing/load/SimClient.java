@@ -7,7 +7,6 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.node.client.AsyncReads;
 import io.muster.read.ClientSession;
 import io.muster.testing.checker.CallsAnswered;
 import io.muster.testing.checker.ClientOracle;
@@ -225,8 +224,8 @@ final class SimClient {
             return;
         }
         node.call(running -> {
-            AsyncReads at = (AsyncReads) running.group(groupName()).in(session);
-            return at.readLater(call.level.within(timeout), () -> new Seen(state.value(call.key), state.position()))
+            Group at = running.group(groupName()).in(session);
+            return at.readAsync(call.level.within(timeout), () -> new Seen(state.value(call.key), state.position()))
                     .whenComplete(
                             (seen, failure) -> node.guarded(() -> answeredRead(node, call, attempt, seen, failure)));
         });

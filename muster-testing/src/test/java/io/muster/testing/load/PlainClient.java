@@ -5,7 +5,6 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
-import io.muster.node.client.AsyncReads;
 import io.muster.read.ReadOptions;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.sim.SimNode;
@@ -123,8 +122,8 @@ final class PlainClient {
             Requests.told(recorded, state.value(key));
             done(call);
         } else {
-            node.call(running -> ((AsyncReads) running.group(MusterNode.DEFAULT_GROUP))
-                    .readLater(ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT), () -> state.value(key))
+            node.call(running -> running.group(MusterNode.DEFAULT_GROUP)
+                    .readAsync(ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT), () -> state.value(key))
                     .whenComplete((value, failure) -> node.guarded(() -> {
                         if (call == calls) {
                             answered(call, recorded, value);

@@ -1,0 +1,67 @@
+package io.muster.node.env;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Completes the futures of asynchronous calls, many on one virtual thread.
+ *
+ * <p>A caller's stage may block, and must not delay other callers. So whenever answers wait, one spare thread has been
+ * started and has not begun yet. It takes over when the running thread blocks or a carrier is free. Thread-safe.
+ */
+public final class AnswerRunner {
+    /** The name of the threads that run callers' stages. */
+    public static final String THREAD = "muster-answer";
+
+    /** The instance for all nodes, like the scheduler of virtual threads. */
+    public static final AnswerRunner PROCESS = new AnswerRunner(task -> ShortTasks.PROCESS.run(THREAD, task));
+
+    private final Executor threads;
+    // The limit on calls in flight paces the producers, and a blocked stage does not stop the consumers.
+    private final Queue<Runnable> answers = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean spare = new AtomicBoolean();
+    private final Runnable drain = this::drain;
+
+    AnswerRunner(Executor threads) {
+        this.threads = threads;
+    }
+
+    void submit(Runnable answer) {
+        answers.add(answer);
+        ensureSpare();
+    }
+
+    /**
+     * Defers the start of a thread while the caller submits a batch. The caller must not block until it has passed the
+     * result to {@link #endBatch}.
+     */
+    public boolean beginBatch() {
+        return spare.compareAndSet(false, true);
+    }
+
+    /** Starts a thread for the answers that were submitted since {@link #beginBatch}. */
+    public void endBatch(boolean begun) {
+        if (begun) {
+            spare.set(false);
+            ensureSpare();
+        }
+    }
+
+    private void ensureSpare() {
+        if (!spare.get() && !answers.isEmpty() && spare.compareAndSet(false, true)) {
+            threads.execute(drain);
+        }
+    }
+
+    private void drain() {
+        spare.set(false);
+        for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
+            ensureSpare();
+            answer.run();
+            // One caller's interrupt must not reach the next caller's stage.
+            Thread.interrupted();
+        }
+    }
+}

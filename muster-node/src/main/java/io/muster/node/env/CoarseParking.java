@@ -1,0 +1,74 @@
+package io.muster.node.env;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parks virtual threads for a long time without a timer for each.
+ *
+ * <p>A timed park of a virtual thread schedules and cancels a task on another thread, which costs more than the rest
+ * of a write. Here the thread notes its deadline in a table instead. A sweeper unparks it shortly before the deadline,
+ * and it parks again with a precise timer. The sweeper ends when the table is empty. Thread-safe.
+ */
+final class CoarseParking {
+    static final CoarseParking PROCESS =
+            new CoarseParking(250_000_000, task -> ShortTasks.PROCESS.run("muster-deadlines", task));
+
+    private static final int SLOTS = 1 << 12;
+
+    private final long sweepNanos;
+    private final Executor threads;
+    private final AtomicReferenceArray<@Nullable Thread> parked = new AtomicReferenceArray<>(SLOTS);
+    private final AtomicLongArray deadlines = new AtomicLongArray(SLOTS);
+    private final AtomicBoolean sweeping = new AtomicBoolean();
+
+    CoarseParking(long sweepNanos, Executor threads) {
+        this.sweepNanos = sweepNanos;
+        this.threads = threads;
+    }
+
+    /** Parks like {@link LockSupport#parkNanos(Object, long)}, and may return early like it. */
+    void park(Object blocker, long nanos) {
+        Thread self = Thread.currentThread();
+        int slot = (int) (self.threadId() & (SLOTS - 1));
+        if (!self.isVirtual() || nanos <= 4 * sweepNanos || !parked.compareAndSet(slot, null, self)) {
+            LockSupport.parkNanos(blocker, nanos);
+            return;
+        }
+        try {
+            deadlines.setRelease(slot, System.nanoTime() + Math.min(nanos, Long.MAX_VALUE / 2));
+            if (!sweeping.get() && sweeping.compareAndSet(false, true)) {
+                threads.execute(this::sweepUntilEmpty);
+            }
+            LockSupport.park(blocker);
+        } finally {
+            parked.setRelease(slot, null);
+        }
+    }
+
+    private void sweepUntilEmpty() {
+        do {
+            LockSupport.parkNanos(sweepNanos);
+            // A thread that parks from now on either starts a sweeper, or is seen by this sweep.
+            sweeping.set(false);
+        } while (sweep() && sweeping.compareAndSet(false, true));
+    }
+
+    /** Unparks the threads whose deadline is near, and returns whether any thread was parked. */
+    private boolean sweep() {
+        long soon = System.nanoTime() + 2 * sweepNanos;
+        boolean any = false;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            Thread thread = parked.get(slot);
+            any |= thread != null;
+            if (thread != null && deadlines.get(slot) - soon <= 0) {
+                LockSupport.unpark(thread);
+            }
+        }
+        return any;
+    }
+}

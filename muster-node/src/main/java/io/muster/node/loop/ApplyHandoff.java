@@ -1,0 +1,58 @@
+package io.muster.node.loop;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.Waiter;
+import io.muster.node.state.ApplyTask;
+import io.muster.raft.Entry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes committed entries to a group's applier, and decides when to wake it.
+ *
+ * <p>While nothing on this node waits for the entries, the applier is woken at most once a tick. On a busy follower
+ * this saves a context switch for each commit.
+ */
+@ConfinedTo("loop")
+final class ApplyHandoff {
+    /** With more unapplied bytes than this, later entries may wait for the applier's report. */
+    private static final long APPLYING_MIN = 1 << 16;
+
+    private final GroupContext group;
+    private final GroupOutlets outlets;
+    private long wokenAt = Long.MIN_VALUE;
+    // The applier that has entries and has not been woken for them.
+    private @Nullable Mailbox<ApplyTask> sleeping;
+
+    ApplyHandoff(GroupContext group, GroupOutlets outlets) {
+        this.group = group;
+        this.outlets = outlets;
+    }
+
+    void add(List<Entry> entries, @Nullable Waiter[] waiters) {
+        sleeping = outlets.applier(group.id());
+        sleeping.leave(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
+    }
+
+    /** Ends a loop iteration, and tells the applier whether the loop needs its report at once. */
+    void finish(boolean leads, boolean readsWait, long unappliedBytes) {
+        boolean awaited = readsWait || unappliedBytes > APPLYING_MIN;
+        group.state().awaited(awaited);
+        long tick = outlets.tick();
+        if (sleeping != null
+                && (leads
+                        || awaited
+                        || tick != wokenAt
+                        || group.state().notices().hasSubscribers())) {
+            sleeping.ring();
+            sleeping = null;
+            wokenAt = tick;
+        }
+    }
+
+    /** Returns whether the group needs the next tick. */
+    boolean waits() {
+        return sleeping != null;
+    }
+}

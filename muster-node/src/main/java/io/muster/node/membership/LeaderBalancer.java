@@ -1,0 +1,114 @@
+package io.muster.node.membership;
+
+import io.muster.MusterConfig;
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+
+/**
+ * Spreads the leaders of many groups evenly over the nodes.
+ *
+ * <p>Once per election timeout each node counts the leaders of its groups. If it leads clearly more than an eligible
+ * peer at {@value #CHECKS} checks in a row, it transfers groups until it is at the mean. Small differences are left
+ * alone, so that a transfer by an operator lasts.
+ */
+@ConfinedTo("loop")
+public final class LeaderBalancer {
+    static final int CHECKS = 3;
+
+    private static final int TOLERANCE = 4;
+    private static final int TOLERANCE_PERCENT = 5;
+    /** Each transfer is an election, so one check starts only so many. */
+    private static final int TRANSFERS_MAX = 256;
+
+    /** A group whose leader may be moved. */
+    public interface Movable {
+        Status status();
+
+        void transferTo(long node);
+    }
+
+    private final long self;
+    private final LongPredicate eligible;
+    private final long pause;
+    private boolean checked;
+    private long checkAt;
+    private int uneven;
+
+    /** Creates the balancer of one node; {@code eligible} tells whether a peer is reachable and as fit to lead. */
+    public LeaderBalancer(long self, MusterConfig.Timing timing, LongPredicate eligible) {
+        this.self = self;
+        this.eligible = eligible;
+        this.pause = timing.electionTimeout().toNanos();
+    }
+
+    /** Returns whether the next {@link #check} is due. */
+    public boolean isDue(long now) {
+        boolean due = !checked || checkAt - now <= 0;
+        if (due) {
+            checked = true;
+            checkAt = now + pause;
+        }
+        return due;
+    }
+
+    /** Counts the leaders, and begins transfers if this node has led too many for long enough. */
+    public void check(Collection<? extends Movable> groups) {
+        Map<Long, Integer> led = new HashMap<>();
+        groups.forEach(group -> led.merge(group.status().leader(), 1, Integer::sum));
+        int own = led.getOrDefault(self, 0);
+        if (own <= TOLERANCE || led.getOrDefault(0L, 0) > TOLERANCE + groups.size() / 100) {
+            // Elections are still deciding the counts.
+            uneven = 0;
+            return;
+        }
+        Map<Long, Integer> peers = new HashMap<>();
+        for (Movable group : groups) {
+            successors(group.status()).forEach(peer -> peers.put(peer, led.getOrDefault(peer, 0)));
+        }
+        int mean = (own + peers.values().stream().mapToInt(Integer::intValue).sum()) / (peers.size() + 1);
+        int fewest = peers.values().stream().min(Comparator.naturalOrder()).orElse(own);
+        uneven = own - fewest > TOLERANCE + mean * TOLERANCE_PERCENT / 100 ? uneven + 1 : 0;
+        if (uneven >= CHECKS) {
+            transfer(groups, peers, own, mean);
+        }
+    }
+
+    private void transfer(Collection<? extends Movable> groups, Map<Long, Integer> peers, int own, int mean) {
+        // Other nodes may give to the same peer at the same time, so each moves only half of its excess.
+        int left = Math.min(TRANSFERS_MAX, (own - mean + 1) / 2);
+        for (Movable group : groups) {
+            if (left <= 0) {
+                return;
+            }
+            long to = successors(group.status()).stream()
+                    .filter(peer -> peers.getOrDefault(peer, mean) < mean)
+                    .min(Comparator.comparing((Long peer) -> peers.getOrDefault(peer, mean))
+                            .thenComparing(Comparator.naturalOrder()))
+                    .orElse(0L);
+            if (to != 0) {
+                group.transferTo(to);
+                peers.merge(to, 1, Integer::sum);
+                left--;
+            }
+        }
+    }
+
+    /** Returns the voters that could take over a group of this leader at once. */
+    private List<Long> successors(Status status) {
+        if (status.role() != Role.LEADER || status.successor() != 0) {
+            return List.of();
+        }
+        return status.peers().stream()
+                .filter(peer -> status.membership().electorate().voters().contains(peer.peer()))
+                .filter(peer -> eligible.test(peer.peer()) && Autopilot.holdsLog(status, peer))
+                .map(Status.PeerStatus::peer)
+                .toList();
+    }
+}
