@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
-#   bench.sh [seconds per row]   durable writes per second of three node processes
+#   bench.sh [peers [rounds [secs [systems [scenarios]]]]] Muster beside other Raft libraries; writes tables and charts
+#   bench.sh jmh [JMH options]   codec and routing
+#   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh recovery [GiB]      time for a node to open its log
 #   bench.sh state [GiB]         time to write, fetch and restore a state larger than the heap
 #   bench.sh simulator [seconds] simulated seconds per second on one core
@@ -19,7 +21,7 @@ JAVA_HOME=$(find_jdk)
 [ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
-modules=(-pl muster-bench -am)
+modules=(-Pbench -pl muster-bench -am)
 if [ "${1:-}" = workflows ]; then modules+=(-Pdbos); fi
 mvn --batch-mode --quiet -DskipTests "${modules[@]}" compile
 mvn --batch-mode --quiet "${modules[@]}" dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >/dev/null
@@ -28,15 +30,25 @@ if [ "${1:-}" = simulator ]; then
     # Pre-touch the heap so that page faults are not counted as simulator time.
     exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms1g -Xmn200m -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch -cp "$classpath" io.muster.bench.SimSpeed "${@:2}"
 fi
-program=WriteBenchmark
-if [ "${1:-}" = recovery ]; then program=RecoveryBenchmark; shift; fi
-if [ "${1:-}" = groups ]; then program=GroupsBenchmark; shift; fi
-if [ "${1:-}" = divergence ]; then program=DivergenceBenchmark; shift; fi
-if [ "${1:-}" = tls ]; then program=TlsBenchmark; shift; fi
-if [ "${1:-}" = services ]; then program=ServicesBenchmark; shift; fi
-if [ "${1:-}" = entities ]; then program=EntityBenchmark; shift; fi
-heap=()
-if [ "${1:-}" = workflows ]; then program=DbosWorkflows; heap=(-Xmx2g); shift; fi
-if [ "${1:-}" = capacity ]; then program=CapacityBenchmark; heap=(-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1); shift; fi
-if [ "${1:-}" = state ]; then program=StateBenchmark; heap=(-Xmx256m); shift; fi
-exec "$JAVA_HOME/bin/java" "${heap[@]}" -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "$@"
+if [ "${1:-}" = jmh ]; then
+    mkdir -p "$here/target/jmh"
+    "$JAVA_HOME/bin/javac" -proc:full -cp "$classpath" -d "$here/target/jmh" "$here"/src/main/java/io/muster/bench/micro/*Benchmark.java
+    exec "$JAVA_HOME/bin/java" -cp "$here/target/jmh:$classpath" org.openjdk.jmh.Main -f 1 -wi 5 -w 1s -i 5 -r 1s -prof gc "${@:2}"
+fi
+flags=-Xmx2g
+case "${1:-peers}" in
+    peers) program=compare.Comparison ;;
+    size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
+    recovery) program=RecoveryBenchmark ;;
+    groups) program=GroupsBenchmark ;;
+    divergence) program=DivergenceBenchmark ;;
+    tls) program=TlsBenchmark ;;
+    services) program=ServicesBenchmark ;;
+    entities) program=EntityBenchmark ;;
+    workflows) program=DbosWorkflows ;;
+    capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
+    state) program=StateBenchmark; flags=-Xmx256m ;;
+    *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
+esac
+# shellcheck disable=SC2086 # The flags are several words.
+exec "$JAVA_HOME/bin/java" $flags -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"

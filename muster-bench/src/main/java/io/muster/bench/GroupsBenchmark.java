@@ -35,7 +35,7 @@ public final class GroupsBenchmark {
         }
         Path directory = Path.of(args[0]).toAbsolutePath();
         int groups = Integer.parseInt(args.length > 1 ? args[1] : "10000");
-        WriteBenchmark.clear(directory);
+        NodeProcesses.clear(directory);
         GroupsBenchmark benchmark = new GroupsBenchmark();
         try {
             benchmark.run(directory, groups);
@@ -45,10 +45,10 @@ public final class GroupsBenchmark {
     }
 
     private void run(Path directory, int groups) throws IOException, InterruptedException {
-        List<Integer> ports = WriteBenchmark.ports();
+        List<Integer> ports = NodeProcesses.ports();
         for (int i = 0; i < NODES; i++) {
             nodes.add(new BenchmarkProcess(
-                    WriteBenchmark.start(GroupsNode.class, i, ports, directory, Integer.toString(groups))));
+                    NodeProcesses.start(GroupsNode.class, i, ports, directory, Integer.toString(groups))));
         }
         for (BenchmarkProcess node : nodes) {
             node.hear();

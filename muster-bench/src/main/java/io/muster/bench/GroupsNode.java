@@ -1,6 +1,7 @@
 package io.muster.bench;
 
 import io.muster.MusterNode;
+import io.muster.spi.CommandHandler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** A node process with many idle groups. It answers the queries of {@link GroupsBenchmark}, one per line. */
 public final class GroupsNode {
-    private static final byte[] NOTHING = {};
+
     private static final long LOOK_NANOS = 10_000_000;
 
     private final MusterNode node;
@@ -41,7 +42,7 @@ public final class GroupsNode {
                 .peers(args[2])
                 .dataDirectory(Path.of(args[3]))
                 .clusterName("benchmark");
-        groups.forEach(group -> builder.handler(group, (command, context) -> NOTHING));
+        groups.forEach(group -> builder.handler(group, CommandHandler.NONE));
         try (MusterNode node = builder.start();
                 BufferedReader questions =
                         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {

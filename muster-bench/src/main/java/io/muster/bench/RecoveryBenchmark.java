@@ -62,11 +62,11 @@ public final class RecoveryBenchmark {
         }
         Path directory = Path.of(args[0]).toAbsolutePath();
         long bytes = Long.parseLong(args.length > 1 ? args[1] : "1") << 30;
-        WriteBenchmark.clear(directory);
+        NodeProcesses.clear(directory);
         try {
             new RecoveryBenchmark(directory, bytes).run();
         } finally {
-            WriteBenchmark.clear(directory);
+            NodeProcesses.clear(directory);
         }
     }
 

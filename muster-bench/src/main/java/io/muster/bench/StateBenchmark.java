@@ -30,7 +30,7 @@ public final class StateBenchmark {
     private static final long LOOK_NANOS = 10_000_000;
 
     private final Path directory;
-    private final List<Integer> ports = WriteBenchmark.ports();
+    private final List<Integer> ports = NodeProcesses.ports();
     private final List<MusterNode> nodes = new ArrayList<>();
 
     private StateBenchmark(Path directory) {
@@ -93,13 +93,13 @@ public final class StateBenchmark {
         }
         Path directory = Path.of(args[0]).toAbsolutePath();
         long gib = Long.parseLong(args.length > 1 ? args[1] : "3");
-        WriteBenchmark.clear(directory);
+        NodeProcesses.clear(directory);
         StateBenchmark benchmark = new StateBenchmark(directory);
         try {
             benchmark.run(gib);
         } finally {
             benchmark.nodes.forEach(MusterNode::close);
-            WriteBenchmark.clear(directory);
+            NodeProcesses.clear(directory);
         }
     }
 

@@ -1,0 +1,61 @@
+package io.muster.bench;
+
+import io.muster.testing.proxy.FreePort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Starts node processes and prepares their directories. */
+final class NodeProcesses {
+    private static final int NODES = 3;
+
+    private NodeProcesses() {}
+
+    /** Starts one of the nodes; its program gets node id, port, peers, data directory and one more word. */
+    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word)
+            throws IOException {
+        StringBuilder peers = new StringBuilder();
+        for (int i = 0; i < NODES; i++) {
+            peers.append(i == 0 ? "" : ",")
+                    .append("n")
+                    .append(i + 1)
+                    .append("=127.0.0.1:")
+                    .append(ports.get(i));
+        }
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx1g",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        program.getName(),
+                        "n" + (number + 1),
+                        Integer.toString(ports.get(number)),
+                        peers.toString(),
+                        directory.resolve("n" + (number + 1)).toString(),
+                        word)
+                .redirectError(directory.resolve("n" + (number + 1) + ".log").toFile())
+                .start();
+    }
+
+    /** For the nodes; this process holds them until it ends. */
+    static List<Integer> ports() {
+        return Stream.generate(FreePort::lease)
+                .limit(NODES)
+                .map(FreePort::number)
+                .toList();
+    }
+
+    static void clear(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        Files.createDirectories(directory);
+    }
+}

@@ -1,0 +1,90 @@
+package io.muster.bench.compare;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/** Generates load inside a node's process. A failed call fails the run. */
+final class LocalLoad {
+    private static final long SEED = 1;
+
+    private LocalLoad() {}
+
+    /** Measures throughput: each caller starts its next call when the last one has returned. */
+    static Sample closedLoop(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {
+        LongAdder calls = new LongAdder();
+        AtomicBoolean stop = new AtomicBoolean();
+        List<Future<?>> callers = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < scenario.callers(); i++) {
+                callers.add(threads.submit(() -> {
+                    byte[] command = new byte[scenario.bytes()];
+                    while (!stop.get()) {
+                        if (scenario.reads()) {
+                            node.read();
+                        } else {
+                            node.write(command);
+                        }
+                        calls.increment();
+                    }
+                    return true;
+                }));
+            }
+            Thread.sleep(warmUp);
+            long before = calls.sum();
+            long start = System.nanoTime();
+            Thread.sleep(length);
+            long measured = calls.sum() - before;
+            long nanos = System.nanoTime() - start;
+            stop.set(true);
+            for (Future<?> caller : callers) {
+                caller.get();
+            }
+            return Sample.of(calls.sum(), measured, nanos);
+        }
+    }
+
+    /** Measures latency from the planned start of each write, so that a stall also counts for the writes it delays. */
+    static Sample openLoop(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {
+        Histogram latencies = new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
+        SplittableRandom random = new SplittableRandom(SEED);
+        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+        Semaphore done = new Semaphore(0);
+        byte[] command = new byte[scenario.bytes()];
+        long next = System.nanoTime();
+        long from = next + warmUp.toNanos();
+        int calls = 0;
+        for (; next - from < length.toNanos(); calls++) {
+            long planned = next;
+            while (planned - System.nanoTime() > 0) {
+                LockSupport.parkNanos(planned - System.nanoTime());
+            }
+            var unused = node.writeAsync(command).whenComplete((result, failure) -> {
+                if (failure != null) {
+                    failed.set(failure);
+                } else if (planned - from >= 0) {
+                    latencies.recordValue(System.nanoTime() - planned);
+                }
+                done.release();
+            });
+            next += (long) (random.nextExponential() * 1e9 / scenario.callers());
+        }
+        if (!done.tryAcquire(calls, Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS) || failed.get() != null) {
+            throw new IllegalStateException("a write failed or timed out", failed.get());
+        }
+        return Sample.of(calls, latencies.getTotalCount(), length.toNanos()).with(latencies);
+    }
+}

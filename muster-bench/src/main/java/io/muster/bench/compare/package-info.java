@@ -1,0 +1,9 @@
+/**
+ * Measures Muster beside other Raft libraries and a floor program, at equal durability and in interleaved rounds.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.bench.compare;
+
+import org.jspecify.annotations.NullMarked;
