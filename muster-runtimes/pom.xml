@@ -37,6 +37,7 @@
     <payara6.version>6.2025.10</payara6.version>
     <payara7.version>7.2026.11</payara7.version>
     <weld6.version>6.0.4.Final</weld6.version>
+    <dev-maven.version>3.9.11</dev-maven.version>
     <ejb-api.version>4.0.1</ejb-api.version>
     <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>

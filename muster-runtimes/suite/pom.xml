@@ -54,6 +54,14 @@
                   <version>${wildfly.version}</version>
                   <type>zip</type>
                 </artifactItem>
+                <!-- The development mode of Quarkus needs Maven 3.9, and this build may run on 3.8. -->
+                <artifactItem>
+                  <groupId>org.apache.maven</groupId>
+                  <artifactId>apache-maven</artifactId>
+                  <version>${dev-maven.version}</version>
+                  <classifier>bin</classifier>
+                  <type>zip</type>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -92,6 +100,7 @@
           <systemPropertyVariables>
             <project.version>${project.version}</project.version>
             <archetype-plugin.version>${archetype-plugin.version}</archetype-plugin.version>
+            <dev.maven>${project.build.directory}/servers/apache-maven-${dev-maven.version}/bin/mvn</dev.maven>
             <user.repository>${settings.localRepository}</user.repository>
           </systemPropertyVariables>
         </configuration>

@@ -92,7 +92,8 @@ class ArchetypeIT {
                 FreePort cluster = FreePort.lease()) {
             Process dev = start(
                     project,
-                    "mvn",
+                    "sh",
+                    System.getProperty("dev.maven"),
                     "-B",
                     "quarkus:dev",
                     "-Ddebug=false",
