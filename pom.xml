@@ -601,6 +601,7 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
     <!-- The benchmarks, which depend on other Raft libraries. -->
     <profile>
       <id>bench</id>
