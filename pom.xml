@@ -22,9 +22,9 @@
     <module>muster-core</module>
     <module>muster-node</module>
     <module>muster-testing</module>
-    <module>muster-mvstore</module>
     <module>muster-serializer-eclipse</module>
     <module>muster-services</module>
+    <module>muster-mvstore</module>
     <module>muster-cdi</module>
     <module>muster-temporal</module>
     <module>muster-cli</module>

@@ -12,7 +12,7 @@
 
   <artifactId>muster-mvstore</artifactId>
   <name>Muster MVStore</name>
-  <description>The log and the snapshots of a node in H2's MVStore, for those who ask for it</description>
+  <description>Optional storage of a node's log, snapshots or closed workflows in H2's MVStore</description>
 
   <properties>
     <module.name>io.muster.mvstore</module.name>
@@ -35,6 +35,11 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>muster-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-services</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -172,6 +172,7 @@
   <!-- An optional storage sees only what any custom storage sees. -->
   <subpackage name="mvstore">
     <allow pkg="org.h2.mvstore"/>
+    <allow pkg="org.h2.store.fs"/>
     <allow pkg="io.muster.(spi|log|snapshot|record|raft)" regex="true" exact-match="true"/>
   </subpackage>
 

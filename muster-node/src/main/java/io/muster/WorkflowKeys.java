@@ -6,6 +6,22 @@ import java.util.List;
 final class WorkflowKeys {
     static final List<ConfigKeys.Key> ALL = List.of(
             new ConfigKeys.Key(
+                    "muster.workflow.store",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("heap", "mvstore"),
+                    ConfigKeys.Default.of("heap"),
+                    "Where this node keeps closed workflow executions. `mvstore` needs the module `muster-mvstore`."),
+            new ConfigKeys.Key(
+                    "muster.workflow.store-max-bytes",
+                    ConfigKeys.Type.SIZE,
+                    0,
+                    1L << 40,
+                    List.of(),
+                    ConfigKeys.Default.computed("1GiB with a store, otherwise the shard's previous value"),
+                    "Size of the closed executions in one shard that does not count against `muster.shard.max-bytes`."),
+            new ConfigKeys.Key(
                     "muster.workflow.engine",
                     ConfigKeys.Type.CHOICE,
                     0,

@@ -11,6 +11,7 @@ import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.data.DataModule;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.inbox.Inboxes;
+import io.muster.service.journal.ClosedStore;
 import io.muster.service.journal.WorkflowModule;
 import io.muster.service.lock.Locks;
 import io.muster.service.rpc.EntityModule;
@@ -58,6 +59,7 @@ public final class Services implements AutoCloseable {
     private final Map<Service, ServiceModule> modules = new EnumMap<>(Service.class);
     private final AtomicBoolean closed = new AtomicBoolean();
     private final JdbcSteps sql;
+    private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
     private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
@@ -66,6 +68,7 @@ public final class Services implements AutoCloseable {
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
         this.sql = new JdbcSteps(config.node().clusterName());
+        this.closedWorkflows = new ClosedStore(config);
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
         }
@@ -80,7 +83,7 @@ public final class Services implements AutoCloseable {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
             case ENTITIES -> new EntityModule(shardModule(), sql);
-            case WORKFLOWS -> new WorkflowModule(config, shardModule(), sql);
+            case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql);
         };
     }
 
@@ -89,7 +92,7 @@ public final class Services implements AutoCloseable {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
             parts.add(Inboxes.PART);
-            parts.add(WorkflowModule.PART);
+            parts.add(closedWorkflows.part());
             shards = new ShardModule(config, parts);
         }
         return shards;
@@ -291,6 +294,7 @@ public final class Services implements AutoCloseable {
             if (ownsNode) {
                 known.close();
             }
+            closedWorkflows.closeAfter(known);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the key type
  * @param <V> the row type
  */
-public final class Table<K, V> {
+public final class Table<K, V> extends Rows {
     private final TypeCodec<K> keys;
     private final TypeCodec<V> values;
     private final LargeMap<K, V> rows = new LargeMap<>();
@@ -73,7 +73,7 @@ public final class Table<K, V> {
         return before;
     }
 
-    /** Returns the number of rows. */
+    @Override
     public int size() {
         return rows.size();
     }
@@ -95,11 +95,13 @@ public final class Table<K, V> {
         return row == null ? 0 : Tables.mix(key, values.digest(row));
     }
 
-    long digest() {
+    @Override
+    protected long digest() {
         return digest;
     }
 
-    Consumer<Packer> freeze() {
+    @Override
+    protected Consumer<Packer> freeze() {
         Map<K, V> frozen = rows.freeze();
         return out -> {
             out.map(frozen.size());
@@ -111,13 +113,15 @@ public final class Table<K, V> {
         };
     }
 
-    void clear() {
+    @Override
+    protected void clear() {
         rows.forEach((key, row) -> indexes.forEach(index -> index.changed(key, row, null)));
         rows.clear();
         digest = 0;
     }
 
-    void load(Unpacker in) {
+    @Override
+    protected void load(Unpacker in) {
         for (int left = in.map(); left > 0; left--) {
             put(Objects.requireNonNull(keys.read(in)), Objects.requireNonNull(values.read(in)));
         }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public final class Tables {
     private static final int FORMAT = 1;
 
-    private final Map<String, Table<?, ?>> tables = new TreeMap<>();
+    private final Map<String, Rows> tables = new TreeMap<>();
     private final Map<String, Counter> counters = new TreeMap<>();
     private final List<Timers<?>> timers = new ArrayList<>();
     private final Tokens tokens = new Tokens(counter("token"));
@@ -31,6 +31,11 @@ public final class Tables {
     /** Declares a table. */
     public <K, V> Table<K, V> table(String name, Class<K> keyType, Class<V> rowType) {
         return declare(tables, name, new Table<>(keyType, rowType));
+    }
+
+    /** Declares rows that are not a table. */
+    public void add(String name, Rows rows) {
+        declare(tables, name, rows);
     }
 
     /** Declares a counter. */
@@ -52,7 +57,7 @@ public final class Tables {
 
     /** Returns the number of rows in all tables, timers included. */
     public long rows() {
-        return tables.values().stream().mapToLong(Table::size).sum();
+        return tables.values().stream().mapToLong(Rows::size).sum();
     }
 
     private static <T> T declare(Map<String, ? super T> parts, String name, T part) {
@@ -136,7 +141,7 @@ public final class Tables {
     }
 
     void load(InputStream source) {
-        tables.values().forEach(Table::clear);
+        tables.values().forEach(Rows::clear);
         counters.values().forEach(counter -> counter.set(0));
         Unpacker in = new Unpacker(source);
         if (in.array() != 3 || in.integer() != FORMAT) {

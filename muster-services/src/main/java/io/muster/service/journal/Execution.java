@@ -57,7 +57,7 @@ record Execution(
         return origin.serial();
     }
 
-    /** Includes the indexes and the retention timer. */
+    /** Includes the indexes. */
     long weight(RunKey key) {
         return 600L
                 + key.key().length()

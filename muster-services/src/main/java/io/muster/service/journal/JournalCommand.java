@@ -20,8 +20,11 @@ sealed interface JournalCommand {
 
     record Resume(RunKey key) implements JournalCommand {}
 
-    /** Drops the journals of closed executions, oldest first, until some bytes are free. */
+    /** Drops the journals of closed executions, in the order of their expiry, until some bytes are free. */
     record Trim(long bytes) implements JournalCommand {}
+
+    /** Sets how many bytes of closed executions do not count against the shard's limit. */
+    record Allow(long bytes) implements JournalCommand {}
 
     /** Reports the end of a child to its parent's shard. */
     record ChildEnded(

@@ -92,6 +92,14 @@ final class JournalEngine implements WorkflowEngine {
                 .sum();
     }
 
+    /** Returns the encoded size of the closed executions in this node's replicas. */
+    long closedBytes() {
+        return shards().stream()
+                .mapToLong(shard ->
+                        client.peek(shard, logic -> logic.tables().closed.bodyBytes()))
+                .sum();
+    }
+
     private ShardId shard(RunKey key) {
         return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
     }

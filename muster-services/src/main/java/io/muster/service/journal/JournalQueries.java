@@ -7,6 +7,7 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,11 @@ final class JournalQueries {
     static final ShardQuery<RunKey, WorkflowEngine.Snapshot> FIND =
             of("find", RunKey.class, WorkflowEngine.Snapshot.class, JournalTables::snapshot);
 
-    static final ShardQuery<RunKey, WorkflowEngine.Snapshot> CLOSED =
-            of("closed", RunKey.class, WorkflowEngine.Snapshot.class, (tables, key) -> {
-                Execution run = tables.executions.find(key);
-                return run != null && run.state().closed() ? tables.snapshot(key) : null;
-            });
+    static final ShardQuery<RunKey, WorkflowEngine.Snapshot> CLOSED = of(
+            "closed",
+            RunKey.class,
+            WorkflowEngine.Snapshot.class,
+            (tables, key) -> tables.closed.contains(key) ? tables.snapshot(key) : null);
 
     static final ShardQuery<RunKey, JournalTables.Copy> COPY =
             of("copy", RunKey.class, JournalTables.Copy.class, JournalTables::copy);
@@ -49,6 +50,7 @@ final class JournalQueries {
         return copy == null
                 ? null
                 : new History(copy.slots().entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey())
                         .map(slot -> slot.getValue().entry(slot.getKey()))
                         .toList());
     });
@@ -62,13 +64,13 @@ final class JournalQueries {
     static final ShardQuery<States, Keys> KEYS =
             of("keys", States.class, Keys.class, (tables, wanted) -> new Keys(tables.keys(wanted.states())));
 
-    /** Returns the closed execution whose journal is dropped first, or null. It takes no argument. */
-    static final ShardQuery<Boolean, RunKey> DROPPABLE =
-            of("droppable", Boolean.class, RunKey.class, (tables, none) -> tables.firstDroppable());
+    /** Returns true if dropping a journal would make room, and otherwise null. It takes no argument. */
+    static final ShardQuery<Boolean, Boolean> DROPPABLE =
+            of("droppable", Boolean.class, Boolean.class, (tables, none) -> tables.closed.droppable() ? true : null);
 
     static final ShardQuery<SignalTo, SignalRoom> SIGNAL_ROOM =
             of("signal-room", SignalTo.class, SignalRoom.class, (tables, signal) -> {
-                Execution run = tables.executions.find(signal.key());
+                Execution run = tables.find(signal.key());
                 return run == null
                         ? null
                         : new SignalRoom(

@@ -17,15 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
 final class JournalState implements PartLogic<JournalCommand, JournalReply> {
-    static final ShardPart<JournalState, JournalCommand, JournalReply> PART =
-            ShardPart.of("workflow", JournalCommand.class, JournalReply.class, JournalState::new);
+    /** The part as clients and workers name it. The shards declare {@link #part} with their node's store. */
+    static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
 
     private static final int DROPS_PER_ENTRY = 64;
 
     private final JournalTables tables;
 
-    private JournalState(PartTables declared) {
-        tables = new JournalTables(declared);
+    private JournalState(PartTables declared, ClosedStore store) {
+        tables = new JournalTables(declared, store);
+    }
+
+    static ShardPart<JournalState, JournalCommand, JournalReply> part(ClosedStore store) {
+        return ShardPart.of(
+                "workflow", JournalCommand.class, JournalReply.class, declared -> new JournalState(declared, store));
     }
 
     JournalTables tables() {
@@ -45,10 +50,14 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                     case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
                     case JournalCommand.ChildEnded child ->
                         change(tables.keyOf(child.serial()), context, run -> run.childEnded(child));
-                    case JournalCommand.Trim trim -> trim(trim.bytes(), context);
+                    case JournalCommand.Trim trim -> trim(trim.bytes());
+                    case JournalCommand.Allow allow -> {
+                        tables.allowance.set(allow.bytes());
+                        yield JournalReply.OK;
+                    }
                 };
-        for (int i = 0; i < DROPS_PER_ENTRY && tables.firstDroppable() != null && context.full(); i++) {
-            trim(1, context);
+        for (int i = 0; i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full(); i++) {
+            tables.closed.dropJournal();
         }
         return reply;
     }
@@ -57,10 +66,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
             @Nullable RunKey key, PartContext<JournalCommand> context, Consumer<Transition> change) {
         Execution run = key == null ? null : tables.executions.find(key);
         if (key == null || run == null) {
-            return JournalReply.UNKNOWN;
-        }
-        if (run.state().closed()) {
-            return JournalReply.CLOSED;
+            return key != null && tables.closed.contains(key) ? JournalReply.CLOSED : JournalReply.UNKNOWN;
         }
         // The stored key, so that the indexes do not keep a copy from each command.
         Transition transition =
@@ -77,7 +83,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
     }
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
-        Execution existing = tables.executions.find(start.key());
+        Execution existing = tables.find(start.key());
         Origin.Parent parent = start.parent();
         if (existing != null && parent != null) {
             Fault taken = new Fault(WorkflowState.FAILED.name(), "another execution has the key " + start.key());
@@ -118,14 +124,10 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         return new JournalReply(JournalReply.Status.OK, runId);
     }
 
-    private JournalReply trim(long bytes, PartContext<JournalCommand> context) {
+    private JournalReply trim(long bytes) {
         long freed = 0;
-        for (RunKey key = tables.firstDroppable(); key != null && freed < bytes; key = tables.firstDroppable()) {
-            Execution closed = tables.executions.require(key);
-            freed += closed.bytes();
-            Transition transition = new Transition(tables, context, key, closed);
-            transition.dropJournal();
-            transition.save();
+        while (freed < bytes && tables.closed.droppable()) {
+            freed += tables.closed.dropJournal();
         }
         return JournalReply.OK;
     }
@@ -133,12 +135,11 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
     @Override
     public void tick(PartContext<JournalCommand> context) {
         for (Slot.Key timer : tables.timers.takeDue(context.entry().time(), Timers.PER_TICK)) {
-            RunKey key = tables.keyOf(timer.serial());
-            if (key != null && timer.slot() == JournalTables.RETENTION) {
-                new Transition(tables, context, key, tables.executions.require(key)).dropJournal();
-                tables.executions.remove(key);
+            if (timer.equals(JournalTables.RETENTION)) {
+                tables.closed.expire(context.entry().time().toEpochMilli(), Timers.PER_TICK);
+                tables.scheduleExpiry();
             } else {
-                change(key, context, run -> run.fire(timer.slot()));
+                change(tables.keyOf(timer.serial()), context, run -> run.fire(timer.slot()));
             }
         }
     }

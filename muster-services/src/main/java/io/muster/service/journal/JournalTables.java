@@ -13,12 +13,13 @@ import io.muster.service.workflow.WorkflowState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,10 +34,14 @@ final class JournalTables {
     static final long BYTES_MAX = 4L << 20;
     static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
 
-    /** The slot of the timer that ends the retention. */
-    static final int RETENTION = -1;
+    /** The timer for the closed execution that expires first. No run has the serial 0. */
+    static final Slot.Key RETENTION = new Slot.Key(0, -1);
 
+    /** The open executions. */
     final Table<RunKey, Execution> executions;
+
+    final ClosedRuns closed;
+    final Counter allowance;
     final Table<Slot.Key, Slot> slots;
     final Table<SignalKey, Signal> signals;
     final Timers<Slot.Key> timers;
@@ -45,21 +50,19 @@ final class JournalTables {
     private final Map<Long, RunKey> bySerial = new HashMap<>();
     private final Map<WorkflowState, TreeSet<RunKey>> byState = new EnumMap<>(WorkflowState.class);
     private final TreeSet<Slot.Key> due = new TreeSet<>();
-    private final TreeSet<Droppable> droppable =
-            new TreeSet<>(Comparator.comparingLong(Droppable::closed).thenComparingLong(Droppable::serial));
     private final Map<RunKey, TreeMap<Long, String>> unread = new HashMap<>();
 
     record SignalKey(RunKey key, long number) {}
 
     record Signal(String name, Bytes value) {}
 
-    /** A closed execution that still has its journal. */
-    private record Droppable(long closed, long serial) {}
-
-    /** An open execution with its journal, for a replay without effects. */
+    /** An execution with its journal, by slot. */
     record Copy(Execution execution, Map<Integer, Slot> slots) {}
 
-    JournalTables(PartTables tables) {
+    JournalTables(PartTables tables, ClosedStore store) {
+        allowance = tables.counter("allowance");
+        closed = new ClosedRuns(store, tables.shard().name(), allowance);
+        tables.add("closed", closed, closed::weight);
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
         slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight());
         signals = tables.table(
@@ -89,29 +92,23 @@ final class JournalTables {
 
     private void indexExecution(RunKey key, @Nullable Execution before, @Nullable Execution after) {
         if (before != null) {
-            if (after != null
-                    && before.serial() == after.serial()
-                    && before.state() == after.state()
-                    && !after.state().closed()) {
+            if (after != null && before.serial() == after.serial() && before.state() == after.state()) {
                 return;
             }
             bySerial.remove(before.serial());
             inState(before.state()).remove(key);
-            if (before.state().closed()) {
-                droppable.remove(new Droppable(before.updated(), before.serial()));
-            }
         }
         if (after != null) {
             bySerial.put(after.serial(), key);
             byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(key);
-            if (after.state().closed() && after.bytes() > 0) {
-                droppable.add(new Droppable(after.updated(), after.serial()));
-            }
         }
     }
 
     /** Queries run on many threads at once, so this adds no set. */
     private NavigableSet<RunKey> inState(WorkflowState state) {
+        if (state.closed()) {
+            return closed.inState(state);
+        }
         TreeSet<RunKey> keys = byState.get(state);
         return keys != null ? keys : Collections.emptyNavigableSet();
     }
@@ -150,10 +147,31 @@ final class JournalTables {
         return names != null ? names : Collections.emptySortedMap();
     }
 
-    /** Returns the closed execution whose journal is dropped first, or null. */
+    /** Returns an open or a closed execution, or null. */
     @Nullable
-    RunKey firstDroppable() {
-        return droppable.isEmpty() ? null : bySerial.get(droppable.first().serial());
+    Execution find(RunKey key) {
+        Execution open = executions.find(key);
+        Copy copy = open == null ? closed.find(key) : null;
+        return copy == null ? open : copy.execution();
+    }
+
+    /** Moves an execution that has ended, with its journal, to the closed ones. */
+    void close(RunKey key, Execution run) {
+        Copy copy = withJournal(run);
+        copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
+        executions.remove(key);
+        closed.add(key, copy);
+        scheduleExpiry();
+    }
+
+    void scheduleExpiry() {
+        OptionalLong next = closed.nextExpiry();
+        if (next.isPresent()) {
+            Instant time = Instant.ofEpochMilli(next.getAsLong());
+            if (timers.due(RETENTION).filter(time::equals).isEmpty()) {
+                timers.set(RETENTION, time);
+            }
+        }
     }
 
     int count(WorkflowState state) {
@@ -191,9 +209,10 @@ final class JournalTables {
     @Nullable
     Copy copy(RunKey key) {
         Execution run = executions.find(key);
-        if (run == null) {
-            return null;
-        }
+        return run == null ? closed.find(key) : withJournal(run);
+    }
+
+    private Copy withJournal(Execution run) {
         Map<Integer, Slot> journal = new TreeMap<>();
         for (int i = 0; i < run.length(); i++) {
             Slot slot = slot(run.serial(), i);
@@ -213,7 +232,7 @@ final class JournalTables {
         return keys.stream()
                 .sorted()
                 .limit(max)
-                .map(key -> info(key, executions.require(key)))
+                .map(key -> info(key, Objects.requireNonNull(find(key))))
                 .toList();
     }
 
@@ -236,7 +255,7 @@ final class JournalTables {
     }
 
     WorkflowEngine.@Nullable Snapshot snapshot(RunKey key) {
-        Execution run = executions.find(key);
+        Execution run = find(key);
         return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result());
     }
 

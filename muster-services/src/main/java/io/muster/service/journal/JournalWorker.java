@@ -26,14 +26,17 @@ final class JournalWorker implements PartWorker {
     private static final int THREADS_MAX = 512;
 
     private final JournalEngine engine;
+    private final ClosedStore store;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final Map<Long, Wakeup> live = new HashMap<>();
     private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
 
     private record Found(RunKey key, Execution execution) {}
 
-    JournalWorker(JournalEngine engine, ShardLeader<JournalState, JournalCommand, JournalReply> leader) {
+    JournalWorker(
+            JournalEngine engine, ClosedStore store, ShardLeader<JournalState, JournalCommand, JournalReply> leader) {
         this.engine = engine;
+        this.store = store;
         this.leader = leader;
     }
 
@@ -61,6 +64,11 @@ final class JournalWorker implements PartWorker {
 
     @Override
     public void scan() {
+        store.allowance()
+                .filter(bytes -> !bytes.equals(
+                        leader.read(state -> state.tables().allowance.value())))
+                .ifPresent(
+                        bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
         leader.read(state -> state.tables().running()).forEach(this::offer);
         AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {

@@ -56,12 +56,13 @@ final class Transition {
     }
 
     void save() {
-        long updated = before.state().closed() ? before.updated() : now;
-        tables.executions.put(
-                key,
-                new Execution(
-                        origin, state, cancel, await, length, bytes, token, updated, status, stall, failure, retry,
-                        result));
+        Execution after = new Execution(
+                origin, state, cancel, await, length, bytes, token, now, status, stall, failure, retry, result);
+        if (state.closed()) {
+            tables.close(key, after);
+        } else {
+            tables.executions.put(key, after);
+        }
         if (wake) {
             context.wakeWorker(new Notice.Ready(origin.serial()));
         }
@@ -428,9 +429,6 @@ final class Transition {
         failure = reason;
         stall = "";
         origin = origin.withoutInput();
-        tables.timers.set(
-                at(JournalTables.RETENTION),
-                Instant.ofEpochMilli(now + origin.spec().retention()));
         context.wakeCallers(key);
         context.wakeWorker(new Notice.Closed(key.type(), end));
     }
@@ -455,7 +453,7 @@ final class Transition {
         wake = true;
     }
 
-    void dropJournal() {
+    private void dropJournal() {
         for (int i = 0; bytes > 0 && i < length; i++) {
             tables.slots.remove(at(i));
         }

@@ -8,7 +8,6 @@ import io.muster.service.flow.WorkflowCatalog;
 import io.muster.service.flow.WorkflowClient;
 import io.muster.service.flow.WorkflowEngine;
 import io.muster.service.shard.ShardModule;
-import io.muster.service.shard.ShardPart;
 import io.muster.service.sql.SqlSteps;
 import io.muster.service.workflow.Workflows;
 import io.muster.spi.CommandHandler;
@@ -18,17 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
 public final class WorkflowModule implements ServiceModule {
-    /** The part that every shard declares. */
-    public static final ShardPart<?, ?, ?> PART = JournalState.PART;
-
     private final ShardModule shards;
     private final SqlSteps sql;
+    private final ClosedStore store;
     private final WorkflowCatalog catalog = new WorkflowCatalog();
     private final EngineChoice choice;
     private volatile @Nullable WorkflowEngine engine;
 
     /** Creates the module. */
-    public WorkflowModule(MusterConfig config, ShardModule shards, SqlSteps sql) {
+    public WorkflowModule(MusterConfig config, ShardModule shards, ClosedStore store, SqlSteps sql) {
+        this.store = store;
         this.choice = new EngineChoice(config);
         this.shards = shards;
         this.sql = sql;
@@ -44,8 +42,9 @@ public final class WorkflowModule implements ServiceModule {
         JournalEngine started = new JournalEngine(shards.client(JournalState.PART), catalog, sql);
         engine = choice.open(started, node, catalog, sql);
         started.telemetry().gauges(started::count, started.permits());
+        node.telemetry().gauge("muster_workflows_closed_bytes", started::closedBytes);
         started.verifier().start();
-        shards.lead(JournalState.PART, leader -> new JournalWorker(started, leader));
+        shards.lead(JournalState.PART, leader -> new JournalWorker(started, store, leader));
     }
 
     private WorkflowEngine engine() {

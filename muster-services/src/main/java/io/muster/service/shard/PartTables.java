@@ -1,9 +1,13 @@
 package io.muster.service.shard;
 
 import io.muster.service.base.Counter;
+import io.muster.service.base.Rows;
 import io.muster.service.base.Table;
 import io.muster.service.base.Tables;
 import io.muster.service.base.Timers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
 
 /** Declares the state of one part in one shard. The stored names start with the name of the part. */
@@ -11,6 +15,7 @@ public final class PartTables {
     private final Tables tables;
     private final String prefix;
     private final ShardId shard;
+    private final List<LongSupplier> weights = new ArrayList<>();
     private long bytes;
 
     PartTables(Tables tables, String part, ShardId shard) {
@@ -32,6 +37,12 @@ public final class PartTables {
         return table;
     }
 
+    /** Declares rows that are not a table; {@code weight} must depend only on replicated state. */
+    public void add(String name, Rows rows, LongSupplier weight) {
+        tables.add(prefix + name, rows);
+        weights.add(weight);
+    }
+
     /** Declares a counter. */
     public Counter counter(String name) {
         return tables.counter(prefix + name);
@@ -43,6 +54,10 @@ public final class PartTables {
     }
 
     long bytes() {
-        return bytes;
+        long all = bytes;
+        for (LongSupplier weight : weights) {
+            all += weight.getAsLong();
+        }
+        return all;
     }
 }

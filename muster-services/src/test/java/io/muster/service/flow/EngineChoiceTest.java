@@ -25,4 +25,9 @@ class EngineChoiceTest {
         assertTrue(refusal(Map.of("muster.workflow.engine", "temporal", "muster.temporal.target", "127.0.0.1:1"))
                 .contains("io.muster:muster-temporal"));
     }
+
+    @Test
+    void theStoreNeedsItsModule() {
+        assertTrue(refusal(Map.of("muster.workflow.store", "mvstore")).contains("io.muster:muster-mvstore"));
+    }
 }

@@ -29,6 +29,7 @@ final class MachineKeys {
         keys.put("muster.discovery.dns", "");
         keys.put("muster.discovery.file", "");
         // A simulated node has no real directory and no real network.
+        keys.put("muster.workflow.store", "heap");
         keys.put("muster.workflow.engine", "muster");
         keys.put("muster.temporal.target", "");
         keys.put("muster.data.dir", "/simulated/" + node.name());

@@ -1,0 +1,50 @@
+package io.muster.mvstore;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.spi.BlobStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MvBlobsTest {
+    private static byte[] value(int seed) {
+        byte[] bytes = new byte[4000];
+        new Random(seed).nextBytes(bytes);
+        return bytes;
+    }
+
+    @Test
+    void freedSpaceIsReusedAndAnInterruptDisturbsNothing(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("blobs-1.mv"), "left by a crash");
+        try (BlobStore blobs = new MvBlobProvider().open(directory)) {
+            Thread.currentThread().interrupt();
+            ArrayDeque<Long> brief = new ArrayDeque<>();
+            long[] kept = new long[200];
+            for (int i = 0; i < 20_000; i++) {
+                long id = blobs.put("g", value(i));
+                if (i % 100 == 0) {
+                    kept[i / 100] = id;
+                } else if (brief.add(id) && brief.size() > 1000) {
+                    blobs.free("g", brief.removeFirst());
+                }
+            }
+            for (int i = 0; i < kept.length; i++) {
+                assertArrayEquals(value(i * 100), blobs.get("g", kept[i]));
+            }
+            assertTrue(Thread.interrupted());
+            assertThrows(IllegalStateException.class, () -> blobs.get("g", kept[0] + 1));
+            assertEquals(1, directory.toFile().list().length);
+            long size = directory.toFile().listFiles()[0].length();
+            assertTrue(size < 20_000_000, size + " bytes for 4.8 MB of 80 MB written");
+        }
+        assertEquals(0, directory.toFile().list().length);
+    }
+}

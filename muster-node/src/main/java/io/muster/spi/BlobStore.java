@@ -1,0 +1,54 @@
+package io.muster.spi;
+
+import java.nio.file.Path;
+
+/**
+ * Holds values of a node's replicated state on disk, so that they need no heap. It is a cache of the log and the
+ * snapshots: it need not survive a crash, and is empty after each start. Implementations are thread-safe, and an
+ * interrupt does not disturb them. A failure is an unchecked exception.
+ */
+public interface BlobStore extends AutoCloseable {
+    /** Opens stores of one kind. {@link java.util.ServiceLoader} finds the implementations. */
+    interface Provider {
+        /** {@return the value of {@code muster.workflow.store} that selects this provider} */
+        String name();
+
+        /**
+         * Opens an empty store, and deletes any that an earlier process has left.
+         *
+         * @param directory the node's data directory, which is locked
+         * @return the store
+         */
+        BlobStore open(Path directory);
+    }
+
+    /**
+     * Stores a value.
+     *
+     * @param group the group that it belongs to; its values are mostly read in the order in which they were stored
+     * @param value the bytes, which the caller does not change afterwards
+     * @return an id that no other value of the group has had
+     */
+    long put(String group, byte[] value);
+
+    /**
+     * Reads a value.
+     *
+     * @param group its group
+     * @param id its id, which has not been freed
+     * @return the bytes, which the caller must not change
+     */
+    byte[] get(String group, long id);
+
+    /**
+     * Removes a value.
+     *
+     * @param group its group
+     * @param id its id
+     */
+    void free(String group, long id);
+
+    /** Closes the store and deletes its files. */
+    @Override
+    void close();
+}
