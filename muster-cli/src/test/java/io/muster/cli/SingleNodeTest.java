@@ -186,6 +186,8 @@ class SingleNodeTest {
 
     @Test
     void changesAreAuditedOnOneLineAndStreamed() throws InterruptedException {
+        // The stream resumes after an earlier event, and the elections may precede the event log.
+        cluster.muster("weight", "n1", "2");
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger audit = Logger.getLogger("io.muster.audit");
         audit.setFilter(line -> lines.add(line.getMessage()));
