@@ -31,6 +31,14 @@ final class ServiceKeys {
                     ConfigKeys.Default.of("128MiB"),
                     "Maximum size of all collections: their keys and values, plus 256 bytes for each entry."),
             new ConfigKeys.Key(
+                    "muster.topics.max-bytes",
+                    ConfigKeys.Type.SIZE,
+                    1L << 10,
+                    1L << 40,
+                    List.of(),
+                    ConfigKeys.Default.of("128MiB"),
+                    "Maximum size of all durable topics: their messages, plus 128 bytes for each."),
+            new ConfigKeys.Key(
                     "muster.scheduling.adopt",
                     ConfigKeys.Type.CHOICE,
                     0,

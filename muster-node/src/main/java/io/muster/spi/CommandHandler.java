@@ -83,6 +83,7 @@ public interface CommandHandler {
      *
      * @param command the encoded command
      * @return why the bytes are not a command of this group, or null if they are valid
+     * @throws io.muster.OverloadedException to refuse a valid command for now
      */
     default @Nullable String fault(byte[] command) {
         return null;

@@ -9,5 +9,7 @@ public enum Service {
     /** Entities, which run on shards. */
     ENTITIES,
     /** Durable workflows, in the shards. */
-    WORKFLOWS
+    WORKFLOWS,
+    /** Durable and transient topics. They also run {@link #LOCKS}, which elects the active consumers. */
+    TOPICS
 }

@@ -14,6 +14,7 @@ import io.muster.service.inbox.Inboxes;
 import io.muster.service.journal.ClosedStore;
 import io.muster.service.journal.WorkflowModule;
 import io.muster.service.lock.Locks;
+import io.muster.service.pubsub.TopicModule;
 import io.muster.service.rpc.EntityModule;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -22,6 +23,7 @@ import io.muster.service.shard.ShardPart;
 import io.muster.service.sharding.Sharding;
 import io.muster.service.sql.JdbcSteps;
 import io.muster.service.task.TaskModule;
+import io.muster.service.topic.Topics;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.Workflows;
 import io.muster.spi.CommandHandler;
@@ -73,7 +75,7 @@ public final class Services implements AutoCloseable {
             modules.computeIfAbsent(service, this::create);
         }
         this.backups = BackupSchedule.of(config);
-        if (backups.isPresent()) {
+        if (backups.isPresent() || services.contains(Service.TOPICS)) {
             modules.computeIfAbsent(Service.LOCKS, this::create);
         }
     }
@@ -82,6 +84,8 @@ public final class Services implements AutoCloseable {
         return switch (service) {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
+            case TOPICS ->
+                new TopicModule(() -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks());
             case ENTITIES -> new EntityModule(shardModule(), sql);
             case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql);
         };
@@ -194,6 +198,11 @@ public final class Services implements AutoCloseable {
     /** {@return the locks, semaphores and elections; needs {@link Service#LOCKS}} */
     public Locks locks() {
         return module(Service.LOCKS, TaskModule.class).locks();
+    }
+
+    /** {@return the topics; needs {@link Service#TOPICS}} */
+    public Topics topics() {
+        return module(Service.TOPICS, TopicModule.class);
     }
 
     /** {@return the singletons; needs {@link Service#LOCKS}} */

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.service.Services;
+import io.muster.spi.CommandHandler;
 import java.util.List;
 
 /** The CDI side of one service: it finds the service's annotations and injection points, checks them, and runs them. */
@@ -17,6 +18,11 @@ public interface ServiceBinding {
     /** Returns the beans that the container's extension must add for the inspected injection points. */
     default List<NamedBean> namedBeans() {
         return List.of();
+    }
+
+    /** Returns the handler that the node gets for a group of beans. */
+    default CommandHandler decorate(String group, CommandHandler handler) {
+        return handler;
     }
 
     /** Registers what callers need. It runs right after the node has started, before the application's observers. */

@@ -38,6 +38,7 @@ public final class ServiceDeployment {
         List<ServiceBinding> bindings = new ArrayList<>();
         bindings.add(new SqlBinding());
         bindings.add(new CollectionBinding());
+        bindings.add(new TopicBinding());
         bindings.add(new EntityBinding());
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
@@ -50,6 +51,7 @@ public final class ServiceDeployment {
         List<Class<?>> beans = new ArrayList<>();
         beans.add(ServiceRuntime.class);
         beans.add(CollectionProducers.class);
+        beans.add(TopicProducers.class);
         beans.add(TaskProducers.class);
         beans.add(EntityProducers.class);
         beans.add(AdoptionInterceptor.class);
@@ -130,6 +132,7 @@ public final class ServiceDeployment {
     /** Returns the application's groups followed by those of the services, so the first is always the application's. */
     public Map<String, CommandHandler> after(Map<String, CommandHandler> groups) {
         Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
+        bindings.forEach(binding -> all.replaceAll(binding::decorate));
         if (all.isEmpty()) {
             all.put(MusterNode.DEFAULT_GROUP, CommandHandler.NONE);
         }

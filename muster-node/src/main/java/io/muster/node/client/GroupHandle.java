@@ -211,7 +211,12 @@ public final class GroupHandle implements Group {
         if (command.length > config.limits().commandSize()) {
             return RefusalMapper.tooLarge(command.length, config.limits().commandSize(), callId);
         }
-        String fault = entry.checked ? handler.fault(command) : null;
+        String fault;
+        try {
+            fault = entry.checked ? handler.fault(command) : null;
+        } catch (OverloadedException full) {
+            return full;
+        }
         return fault == null
                 ? null
                 : new CommandRejectedException(
@@ -367,7 +372,12 @@ public final class GroupHandle implements Group {
                     (int) Math.min(size, Integer.MAX_VALUE), config.limits().commandSize(), callId);
         }
         for (int i = 0; i < commands.size(); i++) {
-            String fault = handler.fault(Objects.requireNonNull(commands.get(i), "command"));
+            String fault;
+            try {
+                fault = handler.fault(Objects.requireNonNull(commands.get(i), "command"));
+            } catch (OverloadedException full) {
+                return full;
+            }
             if (fault != null) {
                 return new CommandRejectedException(
                         CommandRejectedException.Reason.NOT_ENCODABLE,

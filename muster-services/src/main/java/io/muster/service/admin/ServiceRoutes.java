@@ -9,6 +9,8 @@ import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.topic.TopicStatus;
+import io.muster.service.topic.Topics;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowInfo;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
 /** The routes of the services. Those of a service that this node does not run answer 404. */
 record ServiceRoutes(Services services) {
     List<Route> routes() {
-        return Stream.of(tasks(), workflowRoutes(), deadLetters())
+        return Stream.of(tasks(), workflowRoutes(), topicRoutes(), deadLetters())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -99,6 +101,38 @@ record ServiceRoutes(Services services) {
                                                 : in.text("reason"))),
                 Route.change("workflows/resume", "type! key!", "Replays a parked execution.", in -> execution(in)
                         .resume()));
+    }
+
+    private List<Route> topicRoutes() {
+        return List.of(
+                Route.list(
+                        "topics",
+                        "",
+                        "Lists the durable topics with their consumers.",
+                        TopicStatus.class,
+                        in -> topics().list()),
+                Route.change(
+                        "topics/seek",
+                        "topic! consumer! offset!",
+                        "Moves the checkpoint of a consumer.",
+                        in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
+                Route.change(
+                        "topics/delete-consumer",
+                        "topic! consumer!",
+                        "Deletes the checkpoint of a consumer.",
+                        in -> topics().deleteConsumer(in.text("topic"), in.text("consumer"))));
+    }
+
+    private static long offset(Arguments in) {
+        String text = in.text("offset").strip();
+        if (!text.matches("\\d{1,18}")) {
+            throw new Rejection(400, "'" + Names.shown(text, 40) + "' is not an offset: use a number from 0");
+        }
+        return Long.parseLong(text);
+    }
+
+    private Topics topics() {
+        return with(Service.TOPICS).topics();
     }
 
     private List<Route> deadLetters() {

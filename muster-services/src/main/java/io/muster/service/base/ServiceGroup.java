@@ -98,7 +98,12 @@ public final class ServiceGroup<C, R> {
 
     /** Subscribes to the group's notices, and returns the action that ends the subscription. */
     public Runnable subscribe(Consumer<Object> onNotice, Runnable onReset) {
-        return subscribe(new Subscriber() {
+        return subscribe(group, onNotice, onReset);
+    }
+
+    /** Subscribes to the notices of any group, and returns the action that ends the subscription. */
+    public static Runnable subscribe(Group group, Consumer<Object> onNotice, Runnable onReset) {
+        return subscribe(group, new Subscriber() {
             @Override
             public void notice(long index, Object notice) {
                 onNotice.accept(notice);
@@ -113,6 +118,10 @@ public final class ServiceGroup<C, R> {
 
     /** Subscribes to the group's notices, and returns the action that ends the subscription. */
     public Runnable subscribe(Subscriber subscriber) {
+        return subscribe(group, subscriber);
+    }
+
+    private static Runnable subscribe(Group group, Subscriber subscriber) {
         AutoCloseable subscription = group.subscribe(subscriber);
         return () -> {
             try {

@@ -1,21 +1,19 @@
 package io.muster.service.data;
 
 import io.muster.CommandRejectedException;
-import io.muster.Formerly;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.base.Bytes;
+import io.muster.service.base.TypeNames;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +41,7 @@ final class Element<T> {
 
     Element(Codecs codecs, Type type, String role) {
         Type boxed = type instanceof Class<?> plain ? box(plain) : type;
-        this.name = nameOf(boxed);
+        this.name = TypeNames.of(boxed);
         try {
             this.codec = codecs.of(boxed, "its " + role);
         } catch (NotEncodableException e) {
@@ -61,22 +59,6 @@ final class Element<T> {
             case Class<?> plain -> plain;
             case ParameterizedType generic -> rawOf(generic.getRawType());
             default -> Object.class;
-        };
-    }
-
-    /** Packages do not count, and a renamed class keeps its first former name. */
-    private static String nameOf(Type type) {
-        return switch (type) {
-            case Class<?> plain -> {
-                Formerly formerly = plain.getAnnotation(Formerly.class);
-                yield formerly == null || formerly.value().length == 0 ? plain.getSimpleName() : formerly.value()[0];
-            }
-            case ParameterizedType generic ->
-                Stream.of(generic.getActualTypeArguments())
-                        .map(Element::nameOf)
-                        .collect(Collectors.joining(",", nameOf(generic.getRawType()) + "<", ">"));
-            case GenericArrayType array -> nameOf(array.getGenericComponentType()) + "[]";
-            default -> throw new IllegalArgumentException("'" + type + "' is not a concrete type. Name a class");
         };
     }
 

@@ -3,6 +3,8 @@ package io.muster.cdi.extension.lite;
 import io.muster.cdi.Replicated;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.data.CollectionTypes;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.TransientTopic;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Stereotype;
@@ -96,15 +98,18 @@ final class ClassModel {
         return type.isClass() ? known(() -> type.asClass().declaration().name()).orElse("") : "";
     }
 
-    /** Returns the name and the type of the collection that an injection point wants. */
+    /** Returns the name and the type of the collection or topic that an injection point wants. */
     static Optional<Map.Entry<String, Type>> collection(InjectionPointInfo point) {
         boolean lookup =
                 List.of(Instance.class.getName(), Provider.class.getName()).contains(nameOf(point.type()));
         Type type = lookup && point.type().isParameterizedType()
                 ? point.type().asParameterizedType().typeArguments().getFirst()
                 : point.type();
-        if (!nameOf(type).startsWith(ReplicatedMap.class.getPackageName())
-                || !CollectionTypes.isCollection(collectionClass(type))) {
+        boolean topic = List.of(DurableTopic.class.getName(), TransientTopic.class.getName())
+                .contains(nameOf(type));
+        if (!topic
+                && (!nameOf(type).startsWith(ReplicatedMap.class.getPackageName())
+                        || !CollectionTypes.isCollection(collectionClass(type)))) {
             return Optional.empty();
         }
         return point.qualifiers().stream()

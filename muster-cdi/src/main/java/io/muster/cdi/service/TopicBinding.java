@@ -1,0 +1,212 @@
+package io.muster.cdi.service;
+
+import io.muster.cdi.ChangeStream;
+import io.muster.cdi.TopicConsumer;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.pubsub.ChangeSource;
+import io.muster.service.pubsub.MessageType;
+import io.muster.service.pubsub.TopicModule;
+import io.muster.service.topic.CloseReason;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.MessageHandler;
+import io.muster.service.topic.TopicMessage;
+import io.muster.service.topic.Topics;
+import io.muster.service.topic.TransientTopic;
+import io.muster.spi.CommandHandler;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.inject.Named;
+import jakarta.inject.Qualifier;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/** Finds and checks injected topics, {@link TopicConsumer} methods and {@link ChangeStream}s, and runs them. */
+final class TopicBinding implements ServiceBinding {
+    private record Use(Type type, String where) {}
+
+    private record Key(String topic, boolean durable) {}
+
+    private record Consumer(Class<?> bean, Method method, Key key, String name, Type type, boolean wrapped) {}
+
+    private final Map<Key, Use> uses = new HashMap<>();
+    private final Map<String, InjectionSite> injected = new TreeMap<>();
+    private final List<Consumer> consumers = new ArrayList<>();
+    private final Map<String, ChangeSource.Feed> feeds = new TreeMap<>();
+    private final Map<String, ChangeSource> sources = new LinkedHashMap<>();
+
+    @Override
+    public void inspect(InjectionSite site, Inspection inspection) {
+        boolean topic = site.rawType() == DurableTopic.class || site.rawType() == TransientTopic.class;
+        if (topic || site.rawType() == Topics.class) {
+            inspection.enable(Service.TOPICS);
+        }
+        boolean ownProducer = Stream.of(site.element().getAnnotations())
+                .anyMatch(other ->
+                        !(other instanceof Named) && other.annotationType().isAnnotationPresent(Qualifier.class));
+        if (!topic || ownProducer) {
+            return;
+        }
+        Named named = site.element().getAnnotation(Named.class);
+        String name = named == null
+                ? ""
+                : named.value().isEmpty() && site.element() instanceof Field field ? field.getName() : named.value();
+        check(site.where(), inspection, () -> {
+            if (name.isEmpty()) {
+                throw new IllegalArgumentException("does not say which topic it wants. Add @Named(\"...\")");
+            }
+            use(new Key(name, site.rawType() == DurableTopic.class), argument(site.type()), site.where());
+            InjectionSite other = injected.putIfAbsent(name, site);
+            if (other != null && other.rawType() != site.rawType()) {
+                throw new IllegalArgumentException(
+                        "has the name of another kind of topic at " + other.where() + ". Use two names");
+            }
+        });
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        for (ChangeStream stream : bean.getAnnotationsByType(ChangeStream.class)) {
+            check(bean.getSimpleName(), inspection, () -> {
+                if (!Stereotypes.isReplicated(bean)) {
+                    throw new IllegalArgumentException(
+                            "has @ChangeStream but is not @Replicated. Move it to the bean that publishes the events");
+                }
+                String topic = inspection.expand(stream.topic());
+                use(new Key(topic, true), stream.events(), bean.getSimpleName());
+                feeds.put(topic, new ChangeSource.Feed(topic, stream.events(), MessageType.of(stream.events())));
+            });
+        }
+        for (Method method : Inspection.methods(bean)) {
+            TopicConsumer annotation = method.getAnnotation(TopicConsumer.class);
+            if (annotation != null) {
+                String where = bean.getSimpleName() + "." + method.getName();
+                check(where, inspection, () -> consumer(bean, method, annotation, where, inspection));
+            }
+        }
+    }
+
+    private void consumer(Class<?> bean, Method method, TopicConsumer annotation, String where, Inspection inspection) {
+        Class<?> result = method.getReturnType();
+        if (Modifier.isStatic(method.getModifiers())
+                || method.getParameterCount() != 1
+                || CompletionStage.class.isAssignableFrom(result)
+                || Future.class.isAssignableFrom(result)) {
+            throw new IllegalArgumentException(
+                    "cannot consume a topic. Make it an instance method with one parameter that returns when its work is done");
+        }
+        if (Stereotypes.isReplicated(bean)) {
+            throw new IllegalArgumentException(
+                    "is a method of a replicated bean. Consume in another bean, which calls this one");
+        }
+        boolean wrapped = method.getParameterTypes()[0] == TopicMessage.class;
+        if (wrapped && !annotation.durable()) {
+            throw new IllegalArgumentException(
+                    "takes a TopicMessage, but a transient topic has no offsets. Take the message itself");
+        }
+        Type parameter = method.getGenericParameterTypes()[0];
+        Key key = new Key(inspection.expand(annotation.topic()), annotation.durable());
+        String name = MessageType.checkName(
+                "consumer", annotation.name().isEmpty() ? where : inspection.expand(annotation.name()));
+        if (key.durable && consumers.stream().anyMatch(other -> other.key.equals(key) && other.name.equals(name))) {
+            throw new IllegalArgumentException(
+                    "has the name '" + name + "' of another consumer of its topic. Set another name in the annotation");
+        }
+        Type type = wrapped ? argument(parameter) : parameter;
+        use(key, type, where);
+        consumers.add(new Consumer(bean, method, key, name, type, wrapped));
+    }
+
+    private static void check(String where, Inspection inspection, Runnable check) {
+        inspection.enable(Service.TOPICS);
+        try {
+            check.run();
+        } catch (IllegalArgumentException e) {
+            inspection.problems().error(1635, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Type argument(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return generic.getActualTypeArguments()[0];
+        }
+        throw new IllegalArgumentException("does not name the type of its messages. Add the type argument");
+    }
+
+    private void use(Key key, Type type, String where) {
+        MessageType.checkName("topic", key.topic);
+        String name = MessageType.of(type).name();
+        Use other = uses.putIfAbsent(key, new Use(type, where));
+        if (other != null && !MessageType.of(other.type).name().equals(name)) {
+            throw new IllegalArgumentException("has another type for topic '" + key.topic + "' than " + other.where
+                    + ". Use one type, or two topics");
+        }
+    }
+
+    @Override
+    public List<NamedBean> namedBeans() {
+        List<NamedBean> beans = new ArrayList<>();
+        injected.forEach((name, site) -> beans.add(new NamedBean(
+                site.type(),
+                name,
+                services -> site.rawType() == DurableTopic.class
+                        ? services.topics().durable(name, argument(site.type()))
+                        : services.topics().transientTopic(name, argument(site.type())))));
+        return beans;
+    }
+
+    /** Also without change streams, because a snapshot may hold the events of an earlier build. */
+    @Override
+    public CommandHandler decorate(String group, CommandHandler handler) {
+        ChangeSource source = new ChangeSource(handler, List.copyOf(feeds.values()));
+        sources.put(group, source);
+        return source;
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess beans) {
+        if (services.runs(Service.TOPICS)) {
+            sources.forEach(((TopicModule) services.topics())::relay);
+        }
+    }
+
+    @Override
+    public void start(Services services, BeanAccess beans) {
+        for (Consumer consumer : consumers) {
+            Bean<?> bean = beans.find(consumer.bean);
+            consumer.method.setAccessible(true);
+            MessageHandler<Object> handler = message -> beans.use(bean, target -> {
+                BeanAccess.invoke(consumer.method, target, message);
+                return true;
+            });
+            if (consumer.key.durable) {
+                var untilStop = services.topics()
+                        .durable(consumer.key.topic, consumer.type)
+                        .consume(
+                                consumer.name, message -> handler.handle(consumer.wrapped ? message : message.value()));
+            } else {
+                subscribe(services.topics().transientTopic(consumer.key.topic, consumer.type), handler);
+            }
+        }
+    }
+
+    private static void subscribe(TransientTopic<?> topic, MessageHandler<Object> handler) {
+        var unused = topic.subscribe(handler::handle).closed().thenAccept(reason -> {
+            if (reason != CloseReason.STOPPED) {
+                subscribe(topic, handler);
+            }
+        });
+    }
+}

@@ -1,0 +1,14 @@
+package io.muster.service.topic;
+
+import java.time.Instant;
+
+/**
+ * A message of a durable topic.
+ *
+ * @param <T> the type of the value
+ * @param offset the position in the topic, from 0 and without gaps; use it to recognize a repeated delivery
+ * @param time the log time at which it was stored
+ * @param value what was published
+ * @param missed how many messages directly before this one were trimmed before this reader got them
+ */
+public record TopicMessage<T>(long offset, Instant time, T value, long missed) {}
