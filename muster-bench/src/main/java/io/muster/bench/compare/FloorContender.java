@@ -2,6 +2,7 @@ package io.muster.bench.compare;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -109,8 +110,8 @@ final class FloorContender implements Contender {
     private SocketChannel connect(int node, Selector selector) throws IOException, InterruptedException {
         for (int attempt = 0; ; attempt++) {
             try {
-                SocketChannel channel = SocketChannel.open(
-                        new InetSocketAddress(NodeSetup.HOST, setup.ports().get(node)));
+                SocketChannel channel = SocketChannel.open(new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), setup.ports().get(node)));
                 channel.socket().setTcpNoDelay(true);
                 channel.configureBlocking(false)
                         .register(selector, SelectionKey.OP_READ, ByteBuffer.allocateDirect(4096));
@@ -125,8 +126,8 @@ final class FloorContender implements Contender {
     }
 
     private void follow() throws IOException {
-        try (ServerSocketChannel server =
-                        ServerSocketChannel.open().bind(new InetSocketAddress(NodeSetup.HOST, setup.port()));
+        try (ServerSocketChannel server = ServerSocketChannel.open()
+                        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.port()));
                 SocketChannel leader = server.accept()) {
             leader.socket().setTcpNoDelay(true);
             ByteBuffer acknowledgement = ByteBuffer.allocateDirect(Long.BYTES);

@@ -82,7 +82,7 @@ final class TopicBinding implements ServiceBinding {
             check(bean.getSimpleName(), inspection, () -> {
                 if (!Stereotypes.isReplicated(bean)) {
                     throw new IllegalArgumentException(
-                            "has @ChangeStream but is not @Replicated. Move it to the bean that publishes the events");
+                            "has @ChangeStream but is not @Replicated. Move it to the publishing bean");
                 }
                 String topic = inspection.expand(stream.topic());
                 use(new Key(topic, true), stream.events(), bean.getSimpleName());
@@ -192,7 +192,7 @@ final class TopicBinding implements ServiceBinding {
                 return true;
             });
             if (consumer.key.durable) {
-                var untilStop = services.topics()
+                var unused = services.topics()
                         .durable(consumer.key.topic, consumer.type)
                         .consume(
                                 consumer.name, message -> handler.handle(consumer.wrapped ? message : message.value()));

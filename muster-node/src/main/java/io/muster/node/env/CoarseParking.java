@@ -1,6 +1,10 @@
 package io.muster.node.env;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoarseParking {
     static final CoarseParking PROCESS =
-            new CoarseParking(250_000_000, task -> ShortTasks.PROCESS.run("muster-deadlines", task));
+            new CoarseParking(200_000_000, task -> ShortTasks.PROCESS.run("muster-deadlines", task));
 
     private static final int SLOTS = 1 << 12;
 
@@ -35,7 +39,7 @@ final class CoarseParking {
     void park(Object blocker, long nanos) {
         Thread self = Thread.currentThread();
         int slot = (int) (self.threadId() & (SLOTS - 1));
-        if (!self.isVirtual() || nanos <= 4 * sweepNanos || !parked.compareAndSet(slot, null, self)) {
+        if (!covers(nanos) || !parked.compareAndSet(slot, null, self)) {
             LockSupport.parkNanos(blocker, nanos);
             return;
         }
@@ -48,6 +52,35 @@ final class CoarseParking {
         } finally {
             parked.setRelease(slot, null);
         }
+    }
+
+    private boolean covers(long nanos) {
+        return nanos > 4 * sweepNanos && Thread.currentThread().isVirtual();
+    }
+
+    /** Waits like {@link CompletableFuture#get(long, TimeUnit)}. */
+    <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        // A subclass, such as the future of a call, may have its own way to wait.
+        if (future.isDone() || !covers(nanos) || future.getClass() != CompletableFuture.class) {
+            return future.get(nanos, TimeUnit.NANOSECONDS);
+        }
+        Thread self = Thread.currentThread();
+        CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
+        var unused =
+                CompletableFuture.anyOf(future, givenUp).whenComplete((value, failure) -> LockSupport.unpark(self));
+        long start = System.nanoTime();
+        for (long left = nanos;
+                !future.isDone() && left > 0 && !self.isInterrupted();
+                left = nanos - (System.nanoTime() - start)) {
+            park(future, left);
+        }
+        // This unlinks the stage from a future that is still open, and may be awaited many times.
+        givenUp.complete(true);
+        if (!future.isDone() && Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return future.get(0, TimeUnit.NANOSECONDS);
     }
 
     private void sweepUntilEmpty() {

@@ -161,7 +161,7 @@ public interface NodeEnvironment {
     /** Waits for a future, like {@link CompletableFuture#get(long, TimeUnit)}. */
     default <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(nanos, TimeUnit.NANOSECONDS);
+        return CoarseParking.PROCESS.get(future, nanos);
     }
 
     /**
