@@ -36,6 +36,7 @@ final class AeronContender implements Contender {
     /** Aeron uses UDP and derives five ports for each node from this offset to the first node's port. */
     private static final int PORT_OFFSET = 10;
 
+    private static final long REST_NANOS = 20_000_000;
     private static final byte[] READ = {0};
     private static final List<String> HOSTS = Collections.nCopies(NodeSetup.NODES, NodeSetup.HOST);
 
@@ -46,6 +47,7 @@ final class AeronContender implements Contender {
     private final Queue<Call> unsent = new ConcurrentLinkedQueue<>();
     private final Queue<Call> sent = new ArrayDeque<>();
     private final AtomicBoolean started = new AtomicBoolean();
+    private volatile boolean resting;
     private final int portBase;
     private final String driverDirectory;
     private final Thread client =
@@ -63,13 +65,13 @@ final class AeronContender implements Contender {
                 .dirDeleteOnStart(true)
                 .publicationTermBufferLength(1 << 20)
                 .ipcTermBufferLength(1 << 20);
-        config.archiveContext().fileSyncLevel(1).catalogFileSyncLevel(1).idleStrategySupplier(AeronContender::idle);
+        config.archiveContext().fileSyncLevel(1).catalogFileSyncLevel(1).idleStrategySupplier(this::idle);
         config.consensusModuleContext()
                 .fileSyncLevel(1)
-                .idleStrategySupplier(AeronContender::idle)
+                .idleStrategySupplier(this::idle)
                 .ingressChannel("aeron:udp?term-length=1m")
                 .logChannel("aeron:udp?term-length=8m");
-        config.clusteredServiceContext().idleStrategySupplier(AeronContender::idle);
+        config.clusteredServiceContext().idleStrategySupplier(this::idle);
         var driver = ClusteredMediaDriver.launch(
                 config.mediaDriverContext(), config.archiveContext(), config.consensusModuleContext());
         var container = ClusteredServiceContainer.launch(config.clusteredServiceContext());
@@ -79,8 +81,38 @@ final class AeronContender implements Contender {
         }));
     }
 
-    private static IdleStrategy idle() {
-        return new BackoffIdleStrategy(0, 2, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(500));
+    private IdleStrategy idle() {
+        IdleStrategy active =
+                new BackoffIdleStrategy(0, 2, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(500));
+        return new IdleStrategy() {
+            @Override
+            public void idle(int work) {
+                if (work > 0) {
+                    reset();
+                } else {
+                    idle();
+                }
+            }
+
+            @Override
+            public void idle() {
+                if (resting) {
+                    LockSupport.parkNanos(REST_NANOS);
+                } else {
+                    active.idle();
+                }
+            }
+
+            @Override
+            public void reset() {
+                active.reset();
+            }
+        };
+    }
+
+    @Override
+    public void rest(boolean now) {
+        resting = now;
     }
 
     @Override
@@ -140,7 +172,7 @@ final class AeronContender implements Contender {
         }
     }
 
-    private static final class Counter implements ClusteredService {
+    private final class Counter implements ClusteredService {
         private final AtomicLong count = new AtomicLong();
         private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Long.BYTES]);
         private final IdleStrategy idle = idle();

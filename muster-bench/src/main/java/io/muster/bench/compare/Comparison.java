@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -19,8 +21,10 @@ import java.util.regex.Pattern;
  * systems (separated by commas) and a regular expression for the keys of the scenarios.
  */
 public final class Comparison {
-    /** Covers the compilation of the hot code in three processes, in multiples of a sample's length. */
-    private static final int WARM_UP = 4;
+    /** Three processes that share few cores need this long to compile their hot code. */
+    private static final Duration WARM_UP = Duration.ofSeconds(36);
+
+    private final Map<Entrant, ProcessCluster> clusters = new EnumMap<>(Entrant.class);
 
     private final Path directory;
     private final Duration length;
@@ -59,35 +63,68 @@ public final class Comparison {
                         .filter(each -> keys.matcher(each.key()).find())
                         .toList());
         Files.writeString(comparison.samples, "round,system,scenario,calls,per_second,p50_us,p99_us\n");
-        for (int round = 1; round <= rounds; round++) {
+        try {
             for (Entrant entrant : entrants) {
-                comparison.measure(round, entrant);
+                comparison.start(entrant);
             }
-            Collections.rotate(entrants, -1);
+            for (int round = 1; round <= rounds; round++) {
+                for (Entrant entrant : entrants) {
+                    comparison.measure(round, entrant);
+                }
+                Collections.rotate(entrants, -1);
+            }
+        } finally {
+            for (ProcessCluster cluster : comparison.clusters.values()) {
+                cluster.close();
+            }
         }
         Report.write(
                 directory, "muster-bench/bench.sh peers " + String.join(" ", Arrays.copyOfRange(args, 1, args.length)));
     }
 
-    /** A failure voids the system's remaining scenarios of this round; the tables show how many rounds count. */
-    private void measure(int round, Entrant entrant) throws InterruptedException {
-        try (ProcessCluster cluster =
-                new ProcessCluster(directory.resolve(entrant.name().toLowerCase(Locale.ROOT)))) {
-            cluster.start(entrant);
-            Scenario last = null;
-            for (Scenario scenario :
-                    scenarios.stream().filter(entrant::supports).toList()) {
-                boolean newCode =
-                        last == null || last.origin() != scenario.origin() || last.reads() != scenario.reads();
-                Duration warmUp = last == null ? length.multipliedBy(WARM_UP) : newCode ? length : length.dividedBy(5);
-                Sample sample = cluster.run(scenario, warmUp, length);
+    private List<Scenario> scenariosOf(Entrant entrant) {
+        return scenarios.stream().filter(entrant::supports).toList();
+    }
+
+    /** Starts a cluster and warms it up. It then stays, idle during the turns of the others. */
+    private void start(Entrant entrant) throws IOException, InterruptedException {
+        ProcessCluster cluster =
+                new ProcessCluster(directory.resolve(entrant.name().toLowerCase(Locale.ROOT)));
+        clusters.put(entrant, cluster);
+        System.out.println("warming up " + entrant.title());
+        cluster.start(entrant);
+        // Only a high rate of calls makes code hot, and large commands would only fill the disk.
+        List<Scenario> busy = scenariosOf(entrant).stream()
+                .filter(each -> each.callers() >= 64 && each.bytes() <= 256)
+                .toList();
+        List<Scenario> all = busy.isEmpty() ? scenariosOf(entrant) : busy;
+        for (int pass = 0; pass < 2; pass++) {
+            for (Scenario scenario : all) {
+                cluster.run(scenario, Duration.ZERO, WARM_UP.dividedBy(2L * all.size()));
+            }
+        }
+        cluster.rest(true);
+    }
+
+    /** A failure voids the system's remaining samples; the tables show how many rounds count. */
+    private void measure(int round, Entrant entrant) throws IOException {
+        ProcessCluster cluster = clusters.get(entrant);
+        if (cluster == null) {
+            return;
+        }
+        try {
+            cluster.rest(false);
+            for (Scenario scenario : scenariosOf(entrant)) {
+                Sample sample = cluster.run(scenario, length.dividedBy(4), length);
                 String line = round + "," + entrant + "," + scenario.key() + "," + sample.format();
                 Files.writeString(samples, line + "\n", StandardOpenOption.APPEND);
                 System.out.println(line);
-                last = scenario;
             }
+            cluster.rest(true);
         } catch (IOException e) {
-            System.out.println("round " + round + " of " + entrant.title() + " ended early: " + e.getMessage());
+            System.out.println(entrant.title() + " failed in round " + round + ": " + e.getMessage());
+            clusters.remove(entrant);
+            cluster.close();
         }
     }
 }

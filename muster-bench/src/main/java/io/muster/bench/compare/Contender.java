@@ -1,7 +1,6 @@
 package io.muster.bench.compare;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** One node of a system under comparison. Every system replicates a counter, and a write adds one to it. */
 interface Contender {
@@ -20,11 +19,15 @@ interface Contender {
     /** Starts a linearizable read of the counter. */
     CompletableFuture<?> readAsync() throws Exception;
 
+    /** Lets a system that polls use less of the processor while another one is measured. */
+    default void rest(boolean resting) {}
+
+    /** Waits without a time limit: a timer for each call would be a cost of the harness. */
     default void write(byte[] command) throws Exception {
-        writeAsync(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        writeAsync(command).get();
     }
 
     default void read() throws Exception {
-        readAsync().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        readAsync().get();
     }
 }

@@ -45,6 +45,10 @@ public final class ContenderProcess {
         return switch (words[0]) {
             case "leads" -> node.leads();
             case "applied" -> node.applied();
+            case "rest" -> {
+                node.rest(Boolean.parseBoolean(words[1]));
+                yield true;
+            }
             case "port" -> frontEnd.port();
             default ->
                 run(node, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))

@@ -50,8 +50,12 @@ final class LocalLoad {
             long measured = calls.sum() - before;
             long nanos = System.nanoTime() - start;
             stop.set(true);
-            for (Future<?> caller : callers) {
-                caller.get();
+            try {
+                for (Future<?> caller : callers) {
+                    caller.get(Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                }
+            } finally {
+                threads.shutdownNow();
             }
             return Sample.of(calls.sum(), measured, nanos);
         }

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 final class ProcessCluster implements AutoCloseable {
     /** All systems get the same heap and collector. The other flags open the JDK to the peers. */
     static final List<String> JVM_FLAGS = List.of(
-            "-Xms1g",
             "-Xmx1g",
+            "-Xms384m",
+            "-Xmn192m",
             "-XX:+UseParallelGC",
-            "-XX:+AlwaysPreTouch",
             "-XX:+UseTransparentHugePages",
             "-Djava.net.preferIPv4Stack=true",
             "--enable-native-access=ALL-UNNAMED",
@@ -30,6 +30,8 @@ final class ProcessCluster implements AutoCloseable {
             "--add-opens=java.base/java.nio=ALL-UNNAMED");
 
     private static final Duration START = Duration.ofSeconds(90);
+
+    private static final Duration SETTLE = Duration.ofSeconds(2);
 
     private final Path directory;
     private final List<FreePort> ports =
@@ -56,6 +58,17 @@ final class ProcessCluster implements AutoCloseable {
             processes.add(
                     new ProcessBuilder(command).redirectError(log(i).toFile()).start());
         }
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            // A node answers once it has started.
+            ask(i, "port");
+        }
+        findLeader(entrant);
+        // The first leader of cold processes may not last.
+        Thread.sleep(SETTLE);
+        findLeader(entrant);
+    }
+
+    private void findLeader(Entrant entrant) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START.toNanos();
         while (!leads(leader)) {
             if (deadline - System.nanoTime() < 0) {
@@ -64,9 +77,12 @@ final class ProcessCluster implements AutoCloseable {
             leader = (leader + 1) % NodeSetup.NODES;
             Thread.sleep(30);
         }
+    }
+
+    /** Tells the nodes whether another system is being measured. */
+    void rest(boolean resting) throws IOException {
         for (int i = 0; i < NodeSetup.NODES; i++) {
-            // A node answers once it has started.
-            ask(i, "port");
+            ask(i, "rest " + resting);
         }
     }
 

@@ -54,9 +54,14 @@ final class Results {
     /** Divides a system's throughput by the highest among other systems in the same round. */
     Series ratios(Entrant entrant, Scenario scenario, Predicate<Entrant> others) {
         List<Double> ratios = new ArrayList<>();
+        long expected = entrants(scenario).stream().filter(others).count();
         for (Row own : of(scenario, entrant::equals)) {
-            of(scenario, others).stream()
+            List<Row> round = of(scenario, others).stream()
                     .filter(row -> row.round == own.round)
+                    .toList();
+            // A round that lacks a system would be compared with a slower one.
+            round.stream()
+                    .filter(row -> round.size() == expected)
                     .mapToDouble(row -> row.sample.perSecond())
                     .max()
                     .ifPresent(best -> ratios.add(own.sample.perSecond() / best));
