@@ -18,6 +18,7 @@ final class AllowList {
     private final Set<Type> types = new HashSet<>();
     private final List<String> packages;
     private final ClassLoader loader;
+    private final String rootType;
 
     AllowList(Field field) {
         ObjectGraph annotation = field.getAnnotation(ObjectGraph.class);
@@ -28,6 +29,7 @@ final class AllowList {
                 .map(name -> name.strip().replaceAll("\\.?\\*?$", "") + ".")
                 .toList();
         loader = field.getDeclaringClass().getClassLoader();
+        rootType = field.getGenericType().getTypeName();
         add(field.getGenericType(), field.getName());
         addAll(annotation.allow(), field.getName());
     }
@@ -87,9 +89,14 @@ final class AllowList {
         }
         return !Classes.isJdk(type)
                 && !type.isHidden()
+                && !type.isAnonymousClass()
                 && !Classes.extendsJdk(type)
                 && !Classes.hidesState(type)
                 && (types.contains(type) || packages.stream().anyMatch(type.getName()::startsWith));
+    }
+
+    String rootType() {
+        return rootType;
     }
 
     ClassLoader loader() {
@@ -114,8 +121,8 @@ final class AllowList {
     }
 
     static IllegalStateException refusal(Class<?> type) {
-        String remedy = type.isHidden()
-                ? "Replace the lambda by a class"
+        String remedy = type.isHidden() || type.isAnonymousClass()
+                ? "Replace the lambda or anonymous class by a named class"
                 : Classes.isJdk(type) || Classes.extendsJdk(type)
                         ? "Use a supported class of the JDK, or make its field transient"
                         : Classes.hidesState(type)

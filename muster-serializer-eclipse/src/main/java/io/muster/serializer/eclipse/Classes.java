@@ -67,7 +67,7 @@ final class Classes {
         }
         return (type.isRecord() ? "record: " : "")
                 + fields(type).stream()
-                        .map(field -> field.getType().getTypeName() + " "
+                        .map(field -> field.getGenericType().getTypeName() + " "
                                 + field.getDeclaringClass().getSimpleName() + "." + field.getName())
                         .collect(Collectors.joining(", "));
     }

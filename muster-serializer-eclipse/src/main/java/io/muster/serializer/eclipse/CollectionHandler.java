@@ -137,10 +137,12 @@ final class CollectionHandler<T> extends PartsHandler<T> {
 
     private static void put(Object target, Object[] parts) {
         if (target instanceof Map map) {
+            map.clear();
             for (int i = 0; i < parts.length; i += 2) {
                 map.put(parts[i], parts[i + 1]);
             }
         } else {
+            ((Collection) target).clear();
             ((Collection) target).addAll(Arrays.asList(parts));
         }
     }

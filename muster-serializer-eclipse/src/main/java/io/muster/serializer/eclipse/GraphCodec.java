@@ -24,6 +24,7 @@ import org.eclipse.serializer.persistence.binary.types.ChunksWrapper;
  * <pre>
  *  byte     format, 1
  *  boolean  whether the objects are big-endian
+ *  text     the field's generic type
  *  int n, then n times: UTF class name, text shape (see {@link Classes#shape})
  *  text     Eclipse Serializer's type dictionary
  *  the objects, to the end
@@ -61,6 +62,7 @@ record GraphCodec(AllowList allowed) implements GraphSerializer.Codec {
             Binary objects = serializer.serialize(new Object[] {root});
             out.writeByte(FORMAT);
             out.writeBoolean(BIG_ENDIAN);
+            writeText(out, allowed.rootType());
             out.writeInt(classes.size());
             for (Class<?> type : classes) {
                 out.writeUTF(type.getName());
@@ -81,6 +83,11 @@ record GraphCodec(AllowList allowed) implements GraphSerializer.Codec {
             if (in.readByte() != FORMAT || in.readBoolean() != BIG_ENDIAN) {
                 throw new IllegalStateException("the graph was written by a newer muster-serializer-eclipse, or on a"
                         + " processor with another byte order");
+            }
+            String rootType = readText(in);
+            if (!rootType.equals(allowed.rootType())) {
+                throw new IllegalStateException("the field was a " + rootType + " and is now a " + allowed.rootType()
+                        + ". Start the previous build, and migrate to a new field");
             }
             List<Class<?>> classes = new ArrayList<>();
             for (int count = in.readInt(); count > 0; count--) {

@@ -9,6 +9,8 @@ import org.eclipse.serializer.reflect.ClassLoaderProvider;
 
 /** Configures a new serializer for the classes of one graph. */
 final class Handlers {
+    private static final int FILL_PASSES = 3;
+
     private final List<Class<?>> classes;
     private final ClassLoader loader;
     private final List<Runnable> fills = new ArrayList<>();
@@ -55,6 +57,9 @@ final class Handlers {
      * key may depend on a collection inside it.
      */
     void fillCollections() {
-        fills.reversed().forEach(Runnable::run);
+        // A shared collection may come after its user, and is complete only in the next pass.
+        for (int pass = 0; pass < FILL_PASSES; pass++) {
+            fills.reversed().forEach(Runnable::run);
+        }
     }
 }

@@ -86,6 +86,10 @@ class GraphCodecTest {
                         IllegalStateException.class, () -> codec(Narrow.class).decode(bytes))
                 .getMessage();
         assertTrue(refused.contains("Samples$") && refused.contains("not allowed"), refused);
+        refused = assertThrows(
+                        IllegalStateException.class, () -> codec(Mutable.class).decode(bytes))
+                .getMessage();
+        assertTrue(refused.contains("the field was a java.util.Map<"), refused);
     }
 
     @Test

@@ -104,6 +104,13 @@ final class Samples {
                         ZonedDateTime.of(2024, 10, 27, 2, 30, 0, 0, ZoneId.of("Europe/Berlin")),
                         DayOfWeek.MONDAY));
         all.put("values", List.of(new UUID(1, 2), new BigDecimal("1.50"), Optional.of("x"), Optional.empty(), 1000L));
+        Set<String> shared = new HashSet<>(Set.of("s"));
+        all.put(
+                "shared",
+                List.of(
+                        List.of(new HashSet<>(Set.of(new Key(shared), new Key(Set.of())))),
+                        shared,
+                        new HashSet<>(Set.of(new Key(shared)))));
         all.put("linked", new LinkedList<>(List.of("a", "b")));
         TreeMap<String, Integer> byLength = new TreeMap<>(new ByLength());
         byLength.putAll(Map.of("ccc", 3, "z", 1));
