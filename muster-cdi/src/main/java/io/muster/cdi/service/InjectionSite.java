@@ -5,6 +5,7 @@ import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import jakarta.inject.Provider;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -12,11 +13,13 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A field or parameter that the container injects.
@@ -44,7 +47,7 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
         List<InjectionSite> sites = new ArrayList<>();
         for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
             for (Field field : Inspection.declared(owner::getDeclaredFields)) {
-                if (field.isAnnotationPresent(Inject.class)) {
+                if (injected(field)) {
                     sites.add(site(field.getGenericType(), field, owner.getSimpleName() + "." + field.getName()));
                 }
             }
@@ -61,11 +64,21 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
         return sites;
     }
 
+    /** Quarkus injects a field with a qualifier without {@code @Inject}. */
+    private static boolean injected(Field field) {
+        boolean variable = (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0;
+        return field.isAnnotationPresent(Inject.class)
+                || (variable && field.isAnnotationPresent(Named.class) && !field.isAnnotationPresent(Produces.class));
+    }
+
     /** Some containers inject the only constructor of a class without {@code @Inject}. */
     private static List<Parameter> injected(Executable callable) {
         List<Parameter> parameters = List.of(callable.getParameters());
         boolean only = callable instanceof Constructor<?>
-                && callable.getDeclaringClass().getDeclaredConstructors().length == 1;
+                && Stream.of(callable.getDeclaringClass().getDeclaredConstructors())
+                                .filter(each -> !each.isSynthetic())
+                                .count()
+                        == 1;
         return only || marked(callable) || parameters.stream().anyMatch(InjectionSite::marked) ? parameters : List.of();
     }
 

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -89,6 +91,12 @@ public final class ServiceDeployment {
             }
         }
         bindings.forEach(binding -> binding.finish(inspection));
+        Set<String> names = new HashSet<>();
+        bindings.stream()
+                .flatMap(binding -> binding.namedBeans().stream())
+                .filter(bean -> !names.add(bean.name()))
+                .forEach(bean -> problems.error(
+                        1635, "@Named(\"" + bean.name() + "\")", "names both a collection and a topic. Use two names"));
         return new ServiceDeployment(bindings, Services.prepare(config, inspection.enabled()));
     }
 

@@ -91,7 +91,7 @@ public final class ChangeSource implements CommandHandler {
     /** Refuses new writes while the outbox is full, because dropping events would leave a gap. */
     @Override
     public @Nullable String fault(byte[] command) {
-        if (outbox.bytes() > OUTBOX_BYTES_MAX) {
+        if (!feeds.isEmpty() && outbox.bytes() > OUTBOX_BYTES_MAX) {
             throw new OverloadedException(
                     "the events that wait for their topics "
                             + outbox.targets().stream()

@@ -132,7 +132,7 @@ final class DurableConsumer<T> {
                                 + "': raise the retention, or use the policy REFUSE");
             }
             handler.handle(message);
-        } catch (Exception e) {
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
             throw new HandlerFailure(page.first() + position, e);
         }
     }
@@ -140,7 +140,7 @@ final class DurableConsumer<T> {
     private static final class HandlerFailure extends Exception {
         private static final long serialVersionUID = 1L;
 
-        HandlerFailure(long offset, Exception cause) {
+        HandlerFailure(long offset, Throwable cause) {
             super("the message at offset " + offset + " failed. Fix the handler, or seek past it", cause);
         }
     }

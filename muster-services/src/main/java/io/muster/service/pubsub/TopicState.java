@@ -102,7 +102,10 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                     size + " bytes exceed the retention of topic '" + name + "', " + max
                             + " bytes: raise it, or publish less at once");
         }
-        // Nothing is removed unless that makes enough room.
+        if (state.bytes() + size > totalMax) {
+            removeHandled(name, context.time());
+        }
+        // Nothing else is removed unless that makes enough room.
         long missing = Math.max(topic.bytes() + size - max, state.bytes() + size - totalMax);
         long keep = topic.first();
         for (long limit = missing > 0 ? removableBelow(name, topic, false) : keep;
@@ -125,6 +128,18 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         }
         state.topics.put(name, topic.holding(topic.first(), offset, topic.bytes() + size));
         return TopicReply.done(topic.next());
+    }
+
+    /** Makes room under the shared bound: removes what all consumers of the other topics have handled. */
+    private void removeHandled(String except, Instant now) {
+        for (String name : state.topicsWithConsumers()) {
+            Topic topic = state.topics.require(name);
+            long keep = Collections.min(state.consumers(name).values());
+            if (!name.equals(except) && keep > topic.first()) {
+                removeBelow(name, topic, keep);
+                expire(name, now);
+            }
+        }
     }
 
     private TopicReply relay(TopicCommand.Relay relay, ApplyContext context) {

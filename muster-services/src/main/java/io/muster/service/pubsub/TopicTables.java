@@ -8,7 +8,6 @@ import io.muster.service.topic.Retention;
 import io.muster.service.topic.TopicStatus;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -49,7 +48,7 @@ final class TopicTables {
     final Table<Party, EventPosition> sources = all.table("sources", Party.class, EventPosition.class);
     final Timers<String> expiry = all.timers("expiry", String.class);
 
-    private final Map<String, SortedMap<String, Long>> consumers = new HashMap<>();
+    private final Map<String, SortedMap<String, Long>> consumers = new TreeMap<>();
     private volatile long bytes;
 
     TopicTables() {
@@ -76,6 +75,11 @@ final class TopicTables {
 
     SortedMap<String, Long> consumers(String topic) {
         return consumers.getOrDefault(topic, Collections.emptySortedMap());
+    }
+
+    /** Returns the names in ascending order. */
+    Iterable<String> topicsWithConsumers() {
+        return consumers.keySet();
     }
 
     EventPosition relayed(String topic, String source) {

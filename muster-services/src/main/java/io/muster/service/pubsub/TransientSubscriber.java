@@ -86,7 +86,7 @@ final class TransientSubscriber<T> implements Subscription {
                 } else {
                     handler.handle(value);
                 }
-            } catch (Exception e) {
+            } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
                 Driver.LOG.log(Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
             }
             // The next message must not inherit an interrupt.

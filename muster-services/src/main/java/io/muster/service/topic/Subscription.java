@@ -7,7 +7,7 @@ public interface Subscription extends AutoCloseable {
     /** {@return a stage that completes with the reason when the subscription ends} */
     CompletionStage<CloseReason> closed();
 
-    /** Ends the subscription. For a durable consumer, it waits up to 15 seconds for the current message. */
+    /** Ends the subscription. A durable consumer's handler is interrupted, and has 15 seconds to return. */
     @Override
     void close();
 }

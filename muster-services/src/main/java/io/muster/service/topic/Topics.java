@@ -47,7 +47,8 @@ public interface Topics {
     List<TopicStatus> list();
 
     /**
-     * Moves the checkpoint of a consumer, to skip or to repeat messages. A running consumer follows after its batch.
+     * Moves the checkpoint of a consumer, to skip or to repeat messages. A running consumer follows after its batch,
+     * unless the offset equals its checkpoint.
      *
      * @param topic the name of a durable topic
      * @param consumer the consumer's name

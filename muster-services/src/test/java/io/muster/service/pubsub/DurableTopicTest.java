@@ -165,7 +165,7 @@ class DurableTopicTest {
             Subscription consumer = topic.consume("audit", message -> {
                 seen.add(message);
                 if (message.value() == 1) {
-                    throw new IllegalStateException("planted");
+                    throw new NoClassDefFoundError("planted");
                 }
             });
             cluster.sim().runUntil("three attempts", LIMIT, () -> seen.size() == 4);
@@ -199,6 +199,9 @@ class DurableTopicTest {
             assertTrue(assertThrows(OverloadedException.class, () -> other.publish(1))
                     .getMessage()
                     .contains("muster.topics.max-bytes"));
+            var unused = topic(cluster.on("n1")).consume("audit", seen::add);
+            cluster.sim().runFor(Duration.ofSeconds(1));
+            assertEquals(0, other.publish(1));
         }
     }
 }

@@ -79,7 +79,6 @@ public class LiteLifecycle {
                         container,
                         new ReflectedTargets(container),
                         (Bean<RequestState>) container.resolve(container.getBeans(RequestState.class))));
-        WorkflowCodeCheck.check(application.classes(), problems);
         made.ifPresent(checked -> checked.validate(container, List.of(), problems, failure -> {
             throw failure;
         }));

@@ -15,6 +15,7 @@ import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
 import jakarta.enterprise.inject.build.compatible.spi.ClassConfig;
 import jakarta.enterprise.inject.build.compatible.spi.Discovery;
 import jakarta.enterprise.inject.build.compatible.spi.Enhancement;
+import jakarta.enterprise.inject.build.compatible.spi.FieldConfig;
 import jakarta.enterprise.inject.build.compatible.spi.InjectionPointInfo;
 import jakarta.enterprise.inject.build.compatible.spi.MethodConfig;
 import jakarta.enterprise.inject.build.compatible.spi.ParameterConfig;
@@ -90,6 +91,11 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
                         name + "$" + method.info().name() + method.parameters().size()));
             }
         }
+        for (FieldConfig field : config.fields()) {
+            if (field.info().hasAnnotation(Produces.class) && !field.info().hasAnnotation(Named.class)) {
+                field.addAnnotation(NamedLiteral.of(name + "$" + field.info().name()));
+            }
+        }
     }
 
     /** The application scope may begin before the configuration is complete, so the node starts later. */
@@ -105,9 +111,8 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
     /** Records an enabled bean that has an annotation or an injection point of Muster. */
     @Registration(types = Object.class)
     public void register(BeanInfo bean) {
-        if (bean.isSynthetic()
-                || bean.isInterceptor()
-                || bean.declaringClass().name().startsWith(OURS)) {
+        if (bean.isSynthetic() || bean.declaringClass().name().startsWith(OURS)) {
+
             return;
         }
         ClassInfo type = bean.declaringClass();
