@@ -47,6 +47,15 @@ final class ConfigRules {
                     StorageKeys.LOG_FSYNC,
                     "the production preset requires fsync before acknowledging: use group");
         }
+        if (!config.membership().autopilot().deadAfter().isZero()
+                && config.text(ConfigKeys.named("muster.placement.enabled"))
+                        .filter("true"::equals)
+                        .isPresent()) {
+            values.error(
+                    1509,
+                    MembershipKeys.DEAD_AFTER,
+                    "could remove the last replicas of a placed shard: remove this key");
+        }
         SecurityKeys.check(values);
         ManagementKeys.check(values);
         checkLeadership(config);

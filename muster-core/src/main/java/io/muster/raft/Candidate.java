@@ -176,7 +176,9 @@ final class Candidate implements RoleState {
         // it may have missed the question; it asks as well now, and one of the two must be the first
         if (pre) {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
-            deadline = Math.min(deadline, state.now() + state.drawTurnTicks());
+            long turn = state.now() + state.drawTurnTicks();
+            // With very many groups, an earlier start would defeat their spreading.
+            deadline = state.config.timing().spreadTicks() > 0 ? turn : Math.min(deadline, turn);
         }
         return this;
     }

@@ -12,7 +12,8 @@ package io.muster.raft;
  * @param bindingTicks how long a voter withholds its vote after a binding heartbeat; the same duration on all members
  * @param leaseTicks how long a leader relies on a binding heartbeat after sending it, 0 to disable leases; less than
  *     {@code bindingTicks} by the possible clock drift
- * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at once
+ * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at
+ *     once; it also lengthens the election timeout, because such a node answers late
  */
 public record ElectionTiming(
         int heartbeatTicks,
@@ -52,6 +53,16 @@ public record ElectionTiming(
      */
     public int silentTicks() {
         return SILENT_HEARTBEATS * heartbeatTicks;
+    }
+
+    /** How long a group is unused before it quiesces. The heartbeats of very many groups would overload a node. */
+    int idleTicks() {
+        return spreadTicks > 0 ? heartbeatTicks : electionTicks;
+    }
+
+    /** How long a leader goes on without a quorum. */
+    int patientTicks() {
+        return electionTicks + spreadTicks;
     }
 
     /** How long a leader rests at most. */

@@ -321,7 +321,8 @@ final class Follower implements RoleState {
         }
         if (state.leader == 0) {
             state.eagerRounds = Math.max(state.eagerRounds, 2);
-            deadline = Math.min(deadline, state.soonestVote() + state.drawTurnTicks());
+            long turn = state.soonestVote() + state.drawTurnTicks();
+            deadline = state.config.timing().spreadTicks() > 0 ? turn : Math.min(deadline, turn);
         }
         return this;
     }

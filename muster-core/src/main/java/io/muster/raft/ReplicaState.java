@@ -376,7 +376,7 @@ final class ReplicaState {
     /** Length of the next wait for a leader, drawn anew for every round so that split votes do not repeat. */
     int drawElectionTicks() {
         int wait = config.timing().electionTicks() + random.upTo(config.timing().jitterTicks());
-        return wait * Math.max(1, config.timing().patience());
+        return wait * Math.max(1, config.timing().patience()) + config.timing().spreadTicks();
     }
 
     /**

@@ -83,6 +83,8 @@ final class Sessions {
     private long bytes;
     /** One above the birth of every session that has gone: whatever was born below it cannot be opened any more. */
     private long bornMin;
+    /** Consecutive commands mostly share their session. */
+    private @Nullable Session lastActive;
 
     Sessions(ApplyLimits limits) {
         this.limits = limits;
@@ -123,7 +125,8 @@ final class Sessions {
      */
     @Nullable
     Session active(long id, long now) {
-        Session session = open.get(id);
+        Session session = lastActive != null && lastActive.id == id ? lastActive : open.get(id);
+        lastActive = session;
         if (session != null) {
             touch(session, now);
         }
@@ -211,6 +214,7 @@ final class Sessions {
     /** The session has left the queue already. */
     private void end(Session session) {
         open.remove(session.id);
+        lastActive = null;
         bytes -= session.bytes;
         bornMin = Math.max(bornMin, session.born + 1);
     }

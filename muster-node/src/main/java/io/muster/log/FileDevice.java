@@ -38,6 +38,8 @@ public final class FileDevice implements LogDevice {
     private static final Pattern FULL = Pattern.compile(
             "No space left on device|disk quota exceeded|not enough space on the disk", Pattern.CASE_INSENSITIVE);
     private static final int FILL = 1 << 20;
+    /** A new file is synced in steps, because the log's own syncs wait for all that the disk is writing. */
+    private static final int FILL_SYNC = 4 * FILL;
     /** Shared, so that creating a segment cannot run out of direct memory. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL).asReadOnlyBuffer();
 
@@ -385,6 +387,9 @@ public final class FileDevice implements LogDevice {
             for (long at = 0; at < size; at += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
                 write(at, zeros);
+                if (at % FILL_SYNC == FILL_SYNC - FILL) {
+                    force();
+                }
             }
         }
 

@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.MusterConfig;
@@ -75,6 +76,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -256,6 +258,7 @@ public final class NodeAssembly {
                 || alone
                 || kept != Storage.STANDARD
                 || damage.reason() != StorageException.Reason.CORRUPT
+                || config.text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"))
                 || !config.membership().autopilot().repair()) {
             return null;
         }
@@ -382,7 +385,7 @@ public final class NodeAssembly {
                 storage.release(),
                 environment);
         metadata.begin(transport::wakeup, failure -> life.fail(NodeHealth.Part.LOG, failure));
-        peerAdmission.begin(parts::statuses, parts::staticGroups, () -> parts.endpoints(context));
+        peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
         ShardDirectory directory = ShardDirectory.open(maker, table, requests, storage);
         life.begin(parts, keeper(maker, table, storage), directory);
         RunningNode node = new NodeRuntime(

@@ -75,6 +75,14 @@ record NodeComponents(
                 .toList();
     }
 
+    /** The same of all groups but the placed shards. */
+    List<Status> unplaced() {
+        return table.all().values().stream()
+                .filter(unit -> !unit.driver().placement().placed())
+                .map(unit -> unit.driver().snapshot().status())
+                .toList();
+    }
+
     /** Returns the keys of the nodes that vote in any static group. */
     Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();

@@ -12,6 +12,7 @@ import io.muster.node.env.EventHub;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.TickClock;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
@@ -54,6 +55,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private static final int FOLLOWS_MAX = 100;
     /** Most groups that are looked at in one tick. */
     private static final int LOOKS_MAX = 64;
+
+    /** The queue of the listeners holds no more events than this. */
+    private static final int MEMBER_EVENTS_MAX = 1024;
 
     private final MusterConfig config;
     private final Transport transport;
@@ -113,6 +117,8 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         parts = all;
         keeper = groups;
         peerAdmission.clockGuard().begin(all::voters, transport::send);
+        failureDetector.tolerate(
+                TickClock.spreadNanos(all.table().staticGroups().size()) / 2);
         follow(all, 0);
     }
 
@@ -310,10 +316,10 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         if (parts != null) {
             String known = parts.knownMembers().nameOf(peer);
             String id = known == null ? "?" : known;
-            parts.table()
-                    .staticGroups()
-                    .forEach((name, unit) -> events.publish(
-                            about.event(name, unit.driver().snapshot().status().term(), id)));
+            parts.table().staticGroups().entrySet().stream()
+                    .limit(MEMBER_EVENTS_MAX)
+                    .forEach(group -> events.publish(about.event(
+                            group.getKey(), group.getValue().status().term(), id)));
         }
     }
 }

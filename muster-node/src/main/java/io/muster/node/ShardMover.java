@@ -168,6 +168,20 @@ final class ShardMover {
     /** Refuses to remove a running node that holds replicas: stopping it next could cost a shard its quorum. */
     void checkRemovable(String id) {
         long key = NodeKey.of(id);
+        parts.table().staticGroups().forEach((name, group) -> {
+            LeaderReport report = group.driver().placement().report();
+            boolean mayHold = group.driver().placement().placed()
+                    && (report.leader() == 0 || report.members().member(key) != null);
+            // A removed node can only return empty, and its replica may be the one that the shard waits for.
+            if (mayHold
+                    && parts.view()
+                                    .glance(name, group.driver().snapshot(), group.state(), now())
+                                    .leaderId()
+                            == null) {
+                throw impossible(
+                        "MUSTER-0937", name + " has no leader and may need '" + id + "': start it with its data");
+            }
+        });
         long held = parts.table().staticGroups().values().stream()
                 .map(group -> group.driver().placement())
                 .filter(shard -> shard.placed() && shard.report().members().member(key) != null)

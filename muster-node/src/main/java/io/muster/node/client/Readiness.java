@@ -62,7 +62,13 @@ public final class Readiness {
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
         Reason reason = ofNode();
         if (seen.remote() != null) {
-            return reason;
+            // Replacing the next node before this one has its replicas back could cost a shard its quorum.
+            Membership.Member own = seen.remote().members().member(context.self());
+            boolean refills = own != null
+                    && (MemberInfo.of(own).rises()
+                            || !context.peerAdmission()
+                                    .founds(0, MemberInfo.of(own).data()));
+            return reason == null && refills ? new Reason(NOT_READY, "a lost replica is being restored") : reason;
         }
         String divergence = state.divergence();
         if (reason == null && divergence != null && state.isDiverged()) {

@@ -11,7 +11,9 @@ import java.time.Duration;
  */
 public final class TickClock {
     /** The time that is set aside for each election when all groups of a node elect at once. */
-    private static final long ELECTION_NANOS = 300_000;
+    private static final long ELECTION_NANOS = 800_000;
+    /** So many elections at once finish before their timeouts. */
+    private static final int ELECTIONS_AT_ONCE = 2_000;
 
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
@@ -84,6 +86,11 @@ public final class TickClock {
 
     /** Returns the ticks that the elections of so many groups need, so that they do not queue up and time out. */
     public int spreadTicks(int groups) {
-        return (int) (groups * ELECTION_NANOS / tickNanos);
+        return (int) (spreadNanos(groups) / tickNanos);
+    }
+
+    /** Returns {@link #spreadTicks} in nanoseconds. */
+    public static long spreadNanos(int groups) {
+        return Math.max(0, groups - ELECTIONS_AT_ONCE) * ELECTION_NANOS;
     }
 }

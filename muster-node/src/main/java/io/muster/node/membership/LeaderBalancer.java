@@ -7,8 +7,10 @@ import io.muster.raft.Status;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
@@ -16,7 +18,8 @@ import java.util.function.LongPredicate;
  *
  * <p>Once per election timeout each node counts the leaders of its groups. If it leads clearly more than an eligible
  * peer at {@value #CHECKS} checks in a row, it transfers groups until it is at the mean. Small differences are left
- * alone, so that a transfer by an operator lasts.
+ * alone, so that a transfer by an operator lasts. A peer that gives up all its groups while it stays reachable has been
+ * drained; it gets none until it has been away or leads a group again.
  */
 @ConfinedTo("loop")
 public final class LeaderBalancer {
@@ -37,6 +40,8 @@ public final class LeaderBalancer {
     private final long self;
     private final LongPredicate eligible;
     private final long pause;
+    private final Set<Long> leaders = new HashSet<>();
+    private final Set<Long> drained = new HashSet<>();
     private boolean checked;
     private long checkAt;
     private int uneven;
@@ -48,8 +53,10 @@ public final class LeaderBalancer {
         this.pause = timing.electionTimeout().toNanos();
     }
 
-    /** Returns whether the next {@link #check} is due. */
+    /** Returns whether the next {@link #check} is due. It is called on every tick. */
     public boolean isDue(long now) {
+        leaders.removeIf(peer -> !eligible.test(peer));
+        drained.removeIf(peer -> !eligible.test(peer));
         boolean due = !checked || checkAt - now <= 0;
         if (due) {
             checked = true;
@@ -62,6 +69,10 @@ public final class LeaderBalancer {
     public void check(Collection<? extends Movable> groups) {
         Map<Long, Integer> led = new HashMap<>();
         groups.forEach(group -> led.merge(group.status().leader(), 1, Integer::sum));
+        drained.addAll(leaders);
+        drained.removeAll(led.keySet());
+        leaders.clear();
+        led.keySet().stream().filter(node -> node != 0 && node != self).forEach(leaders::add);
         int own = led.getOrDefault(self, 0);
         if (own <= TOLERANCE || led.getOrDefault(0L, 0) > TOLERANCE + groups.size() / 100) {
             // Elections are still deciding the counts.
@@ -107,7 +118,9 @@ public final class LeaderBalancer {
         }
         return status.peers().stream()
                 .filter(peer -> status.membership().electorate().voters().contains(peer.peer()))
-                .filter(peer -> eligible.test(peer.peer()) && Autopilot.holdsLog(status, peer))
+                .filter(peer -> eligible.test(peer.peer())
+                        && !drained.contains(peer.peer())
+                        && Autopilot.holdsLog(status, peer))
                 .map(Status.PeerStatus::peer)
                 .toList();
     }

@@ -108,7 +108,7 @@ public final class LeaderPlacement {
     /** Whether a leader must step aside because it is a witness or its disk hangs. Called on every tick. */
     boolean isUnfit(Status seen, long now) {
         // After a whole election timeout a leader that cannot write steps down without a successor.
-        boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2;
+        boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2 + 2 * node.toleranceNanos();
         return hangs || node.config().membership().witness();
     }
 

@@ -38,7 +38,8 @@ public final class FailureDetector {
     }
 
     private final long self;
-    private final long silenceMax;
+    private volatile long silenceMax;
+    private final long configuredSilence;
     private final long responsiveNanos;
     private final Transport transport;
     private volatile Map<Long, Contact> peers = Map.of();
@@ -52,6 +53,7 @@ public final class FailureDetector {
         this.self = NodeKey.of(config.node().id());
         this.transport = transport;
         this.silenceMax = silenceMax;
+        this.configuredSilence = silenceMax;
         this.responsiveNanos = 2 * config.timing().heartbeatInterval().toNanos();
     }
 
@@ -105,6 +107,15 @@ public final class FailureDetector {
                 }
             }
         });
+    }
+
+    /** Lengthens the silence limit: with very many groups, telling them all would make this node silent in turn. */
+    public void tolerate(long nanos) {
+        silenceMax = configuredSilence + nanos;
+    }
+
+    long tolerance() {
+        return silenceMax - configuredSilence;
     }
 
     /** Whether the peer was connected and within the silence limit at the last tick. */

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups state of all groups
  * @param staticGroups state of those that every member has at any time
+ * @param unplaced state of all groups but the placed shards
  */
 @ConfinedTo("loop")
-record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> staticGroups) {
-    static final LoggedMembership NONE = new LoggedMembership(List::of, List::of);
+record LoggedMembership(
+        Supplier<List<Status>> groups, Supplier<List<Status>> staticGroups, Supplier<List<Status>> unplaced) {
+    static final LoggedMembership NONE = new LoggedMembership(List::of, List::of, List::of);
 
     Membership.@Nullable Member member(long key) {
         for (Status each : groups.get()) {
@@ -83,7 +85,7 @@ record LoggedMembership(Supplier<List<Status>> groups, Supplier<List<Status>> st
     /** How many vote in the group that has the most; 0 if a node has no vote in one of them. */
     int voters(long self) {
         int most = 0;
-        for (Status each : staticGroups.get()) {
+        for (Status each : unplaced.get()) {
             VoterSet voters = each.membership().electorate().voters();
             if (!voters.contains(self)) {
                 return 0;

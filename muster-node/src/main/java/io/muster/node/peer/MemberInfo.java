@@ -7,6 +7,8 @@ import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data about a member that a configuration entry stores beside its key and its vote.
@@ -21,6 +23,9 @@ import java.util.Locale;
  * @param witness whether it keeps the log without the state
  */
 public record MemberInfo(String id, String address, long data, boolean rises, boolean witness) {
+    /** Thousands of groups name the same few members, and a handshake looks at all groups. */
+    private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
+
     /** A node with a state. */
     public MemberInfo(String id, String address, long data, boolean rises) {
         this(id, address, data, rises, false);
@@ -33,10 +38,20 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
 
     /** The profile of a member. */
     public static MemberInfo of(Membership.Member member) {
-        return member.about().size() == 0
-                ? of("#" + Long.toHexString(member.key()))
-                : decode(member.about().toArray());
+        return member.about().size() == 0 ? of("#" + Long.toHexString(member.key())) : decoded(member.about());
     }
+
+    private static MemberInfo decoded(Payload about) {
+        int slot = about.hashCode() & (RECENT.length() - 1);
+        Decoded known = RECENT.get(slot);
+        if (known == null || !known.about.equals(about)) {
+            known = new Decoded(about, decode(about.toArray()));
+            RECENT.set(slot, known);
+        }
+        return known.info;
+    }
+
+    private record Decoded(Payload about, MemberInfo info) {}
 
     /** The members of a group as people call them, with what they are if that is not simply a voter. */
     public static List<String> names(Membership group) {

@@ -131,4 +131,9 @@ public final class NodeContext implements NodePorts {
     public NodeMetrics metrics() {
         return metrics;
     }
+
+    @Override
+    public long toleranceNanos() {
+        return failureDetector().tolerance();
+    }
 }

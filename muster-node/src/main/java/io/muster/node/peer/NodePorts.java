@@ -63,4 +63,9 @@ public interface NodePorts {
 
     /** Counters of this node. */
     NodeMetrics metrics();
+
+    /** Returns how much longer than configured this node may take for a step, because it has very many groups. */
+    default long toleranceNanos() {
+        return 0;
+    }
 }

@@ -69,8 +69,11 @@ public final class PeerAdmission implements HandshakePolicy {
      * @param members where members may be dialled, the leaders first
      */
     public void begin(
-            Supplier<List<Status>> replicas, Supplier<List<Status>> everywhere, Supplier<List<String>> members) {
-        logs = new LoggedMembership(replicas, everywhere);
+            Supplier<List<Status>> replicas,
+            Supplier<List<Status>> everywhere,
+            Supplier<List<Status>> unplaced,
+            Supplier<List<String>> members) {
+        logs = new LoggedMembership(replicas, everywhere, unplaced);
         addresses = members;
         begunAt = environment.nanoTime();
     }

@@ -37,7 +37,7 @@ public final class ProposalBatcher {
     private List<Proposal> batch = new ArrayList<>();
     private int batchBytes;
     private long tokens;
-    private long millis;
+
     private long syncingSince;
     private volatile boolean collects;
     // in the order of their tokens, which is the order in which the replica answers
@@ -56,10 +56,10 @@ public final class ProposalBatcher {
         this.replica = replica;
     }
 
-    /** Adds to the batch. The envelope is given away, and gets the time of the batch. */
+    /** Adds to the batch. The envelope is given away, and gets the leader's time. */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
-        millis = batch.isEmpty() ? clock.millis() : millis;
-        batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, millis)));
+
+        batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, clock.millis())));
         asked.addLast(waiter);
         batchBytes += envelope.length;
         if (batch.size() >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {

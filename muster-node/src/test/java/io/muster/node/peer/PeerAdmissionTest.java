@@ -64,7 +64,7 @@ class PeerAdmissionTest extends AdmissionFixture {
 
     private void groups(Membership first, Membership second) {
         List<Status> both = List.of(status(first, 1, 1), status(second, 1, 1));
-        door.begin(() -> both, () -> both, List::of);
+        door.begin(() -> both, () -> both, () -> both, List::of);
     }
 
     /** Each group has a leader of its own: the second one may not have been asked when the first takes a node in. */
@@ -363,7 +363,7 @@ class PeerAdmissionTest extends AdmissionFixture {
                 .with(List.of(new Change(N2, Standing.GONE, null)))
                 .settled();
         List<Status> both = List.of(status(without, 1, 1), status(THREE, 1, 1));
-        LoggedMembership logs = new LoggedMembership(() -> both, () -> both);
+        LoggedMembership logs = new LoggedMembership(() -> both, () -> both, () -> both);
         assertTrue(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true)));
         assertFalse(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true).settled()));
     }
