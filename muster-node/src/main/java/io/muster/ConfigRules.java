@@ -47,15 +47,7 @@ final class ConfigRules {
                     StorageKeys.LOG_FSYNC,
                     "the production preset requires fsync before acknowledging: use group");
         }
-        if (!config.membership().autopilot().deadAfter().isZero()
-                && config.text(ConfigKeys.named("muster.placement.enabled"))
-                        .filter("true"::equals)
-                        .isPresent()) {
-            values.error(
-                    1509,
-                    MembershipKeys.DEAD_AFTER,
-                    "could remove the last replicas of a placed shard: remove this key");
-        }
+        checkPlacement(config);
         SecurityKeys.check(values);
         ManagementKeys.check(values);
         checkLeadership(config);
@@ -99,6 +91,18 @@ final class ConfigRules {
             } else {
                 values.warning(1510, key.name(), text);
             }
+        }
+    }
+
+    private void checkPlacement(MusterConfig config) {
+        if (!config.membership().autopilot().deadAfter().isZero()
+                && config.text(ConfigKeys.named("muster.placement.enabled"))
+                        .filter("true"::equals)
+                        .isPresent()) {
+            values.error(
+                    1509,
+                    MembershipKeys.DEAD_AFTER,
+                    "could remove the last replicas of a placed shard: remove this key");
         }
     }
 

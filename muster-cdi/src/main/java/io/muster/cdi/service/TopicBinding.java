@@ -104,8 +104,8 @@ final class TopicBinding implements ServiceBinding {
                 || method.getParameterCount() != 1
                 || CompletionStage.class.isAssignableFrom(result)
                 || Future.class.isAssignableFrom(result)) {
-            throw new IllegalArgumentException(
-                    "cannot consume a topic. Make it an instance method with one parameter that returns when its work is done");
+            throw new IllegalArgumentException("cannot consume a topic. Make it an instance method with one parameter"
+                    + " that returns when its work is done");
         }
         if (Stereotypes.isReplicated(bean)) {
             throw new IllegalArgumentException(
