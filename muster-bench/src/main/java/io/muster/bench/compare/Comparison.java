@@ -115,10 +115,12 @@ public final class Comparison {
         try {
             cluster.rest(false);
             for (Scenario scenario : scenariosOf(entrant)) {
+                long before = cluster.allocated();
                 Sample sample = cluster.run(scenario, length.dividedBy(4), length);
                 String line = round + "," + entrant + "," + scenario.key() + "," + sample.format();
                 Files.writeString(samples, line + "\n", StandardOpenOption.APPEND);
-                System.out.println(line);
+                System.out.println(
+                        line + "   " + (cluster.allocated() - before) / sample.calls() + " B a call in the leader");
             }
             cluster.rest(true);
         } catch (IOException e) {

@@ -1,8 +1,10 @@
 package io.muster.bench.compare;
 
+import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +51,7 @@ public final class ContenderProcess {
                 node.rest(Boolean.parseBoolean(words[1]));
                 yield true;
             }
+            case "allocated" -> ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
             case "port" -> frontEnd.port();
             default ->
                 run(node, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))

@@ -18,12 +18,16 @@ final class MusterContender implements Contender {
     private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT);
 
     private final Counter counter = new Counter();
-    private final Supplier<Long> query = () -> counter.count;
+    private final Supplier<Long> query = counter::count;
 
     private final Group group;
 
     static final class Counter implements StateMachine<byte[], Long> {
         private long count;
+
+        long count() {
+            return count;
+        }
 
         @Override
         public Long apply(byte[] command, ApplyContext context) {

@@ -86,6 +86,11 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the bytes that the leader's process has allocated so far. */
+    long allocated() throws IOException {
+        return Long.parseLong(ask(leader, "allocated"));
+    }
+
     private Path log(int node) {
         return directory.resolve(NodeSetup.id(node) + ".log");
     }
