@@ -178,7 +178,7 @@ final class Candidate implements RoleState {
             state.eagerRounds = Math.max(state.eagerRounds, 1);
             long turn = state.now() + state.drawTurnTicks();
             // With very many groups, an earlier start would defeat their spreading.
-            deadline = state.config.timing().spreadTicks() > 0 ? turn : Math.min(deadline, turn);
+            deadline = state.spreadTicks > 0 ? turn : Math.min(deadline, turn);
         }
         return this;
     }

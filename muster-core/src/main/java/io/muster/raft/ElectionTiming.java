@@ -12,24 +12,12 @@ package io.muster.raft;
  * @param bindingTicks how long a voter withholds its vote after a binding heartbeat; the same duration on all members
  * @param leaseTicks how long a leader relies on a binding heartbeat after sending it, 0 to disable leases; less than
  *     {@code bindingTicks} by the possible clock drift
- * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at
- *     once; it also lengthens the election timeout, because such a node answers late
  */
 public record ElectionTiming(
-        int heartbeatTicks,
-        int electionTicks,
-        int jitterTicks,
-        int patience,
-        int bindingTicks,
-        int leaseTicks,
-        int spreadTicks) {
+        int heartbeatTicks, int electionTicks, int jitterTicks, int patience, int bindingTicks, int leaseTicks) {
     /** Checks the relations between the values. */
     public ElectionTiming {
-        if (heartbeatTicks < 1
-                || electionTicks <= heartbeatTicks
-                || jitterTicks < 0
-                || patience < 0
-                || spreadTicks < 0) {
+        if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || jitterTicks < 0 || patience < 0) {
             throw new IllegalArgumentException(
                     "invalid timing: requires 1 <= heartbeat < election timeout and jitter, patience >= "
                             + "0, got heartbeat=" + heartbeatTicks + " election=" + electionTicks + " jitter="
@@ -55,16 +43,6 @@ public record ElectionTiming(
         return SILENT_HEARTBEATS * heartbeatTicks;
     }
 
-    /** How long a group is unused before it quiesces. The heartbeats of very many groups would overload a node. */
-    int idleTicks() {
-        return spreadTicks > 0 ? heartbeatTicks : electionTicks;
-    }
-
-    /** How long a leader goes on without a quorum. */
-    int patientTicks() {
-        return electionTicks + spreadTicks;
-    }
-
     /** How long a leader rests at most. */
     int restTicks() {
         return REST_HEARTBEATS * heartbeatTicks;
@@ -78,7 +56,7 @@ public record ElectionTiming(
      * @param jitterTicks longest random addition to it
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
-        this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0, 0);
+        this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
     }
 
     /**
@@ -90,7 +68,7 @@ public record ElectionTiming(
      * @param patience how many times longer than others this node waits
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int patience) {
-        this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0, 0);
+        this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0);
     }
 
     /**
@@ -103,17 +81,6 @@ public record ElectionTiming(
      * @param leaseTicks for how long a leader counts on that
      */
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
-        this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks, 0);
-    }
-
-    /**
-     * Returns this timing with another spread.
-     *
-     * @param ticks the new {@link #spreadTicks}
-     * @return a copy
-     */
-    public ElectionTiming withSpread(int ticks) {
-        return new ElectionTiming(
-                heartbeatTicks, electionTicks, jitterTicks, patience, bindingTicks, leaseTicks, ticks);
+        this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);
     }
 }

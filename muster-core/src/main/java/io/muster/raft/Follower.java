@@ -322,7 +322,7 @@ final class Follower implements RoleState {
         if (state.leader == 0) {
             state.eagerRounds = Math.max(state.eagerRounds, 2);
             long turn = state.soonestVote() + state.drawTurnTicks();
-            deadline = state.config.timing().spreadTicks() > 0 ? turn : Math.min(deadline, turn);
+            deadline = state.spreadTicks > 0 ? turn : Math.min(deadline, turn);
         }
         return this;
     }

@@ -118,7 +118,7 @@ final class Leader implements RoleState {
         }
         silence.end();
         long heard = Math.min(replication.quorumContact(), state.durability.waitingSince(state.now()));
-        patientUntil = heard + state.config.timing().patientTicks();
+        patientUntil = heard + state.patientTicks();
         if (state.now() >= patientUntil) {
             return stepDown();
         }

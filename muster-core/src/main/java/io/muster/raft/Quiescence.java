@@ -69,7 +69,7 @@ final class Quiescence {
      * @return whether this round asks to rest
      */
     boolean begins(long round, boolean idle) {
-        boolean asks = idle && state.now() - busyAt >= state.config.timing().idleTicks() && level();
+        boolean asks = idle && state.now() - busyAt >= state.idleTicks() && level();
         asked = !asks ? 0 : asked == 0 ? round : asked;
         missed = asks;
         fall();

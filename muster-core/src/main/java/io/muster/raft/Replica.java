@@ -21,7 +21,19 @@ public final class Replica {
      * @param restored what it had made durable before
      */
     public Replica(ReplicaConfig config, Restored restored) {
-        this.state = new ReplicaState(config, restored);
+        this(config, restored, 0);
+    }
+
+    /**
+     * Makes a replica on a node with very many groups.
+     *
+     * @param config the fixed settings
+     * @param restored what was found on stable storage
+     * @param spreadTicks the period over which the elections of all groups are spread when they lose their leaders at
+     *     once; it also lengthens the election timeout, because such a node answers late
+     */
+    public Replica(ReplicaConfig config, Restored restored, int spreadTicks) {
+        this.state = new ReplicaState(config, restored, spreadTicks);
         this.part = new Follower(state);
     }
 

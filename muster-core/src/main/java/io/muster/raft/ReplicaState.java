@@ -14,6 +14,9 @@ final class ReplicaState {
     static final long NEVER = Long.MIN_VALUE / 4;
 
     final ReplicaConfig config;
+    /** The period over which the elections of all groups of this node are spread. */
+    final int spreadTicks;
+
     final LogTail log;
     final Configurations configurations;
     final Durability durability;
@@ -56,7 +59,8 @@ final class ReplicaState {
     /** On a witness: whether somebody who lacks entries of its log has asked for a vote since a leader was heard. */
     boolean needed;
 
-    ReplicaState(ReplicaConfig config, Restored restored) {
+    ReplicaState(ReplicaConfig config, Restored restored, int spreadTicks) {
+        this.spreadTicks = spreadTicks;
         this.config = config;
         this.log = new LogTail(restored.terms(), config.limits().tailBytes());
         this.snapshot = restored.snapshot();
@@ -373,10 +377,22 @@ final class ReplicaState {
         return Math.max(now, withheldUntil);
     }
 
+    /** How long a leader goes on without a quorum. */
+    int patientTicks() {
+        return config.timing().electionTicks() + spreadTicks;
+    }
+
+    /** How long a group is unused before it quiesces. The heartbeats of very many groups would overload a node. */
+    int idleTicks() {
+        return spreadTicks > 0
+                ? config.timing().heartbeatTicks()
+                : config.timing().electionTicks();
+    }
+
     /** Length of the next wait for a leader, drawn anew for every round so that split votes do not repeat. */
     int drawElectionTicks() {
         int wait = config.timing().electionTicks() + random.upTo(config.timing().jitterTicks());
-        return wait * Math.max(1, config.timing().patience()) + config.timing().spreadTicks();
+        return wait * Math.max(1, config.timing().patience()) + spreadTicks;
     }
 
     /**
@@ -390,7 +406,7 @@ final class ReplicaState {
         for (long voter : electorate().voters().keys()) {
             before += !unreachable.contains(voter) && turn(voter) < own ? 1 : 0;
         }
-        int spread = config.timing().spreadTicks();
+        int spread = spreadTicks;
         // The same slot on every node, so that the order of the voters holds.
         int slot = (int) Long.remainderUnsigned(new SplitMix(config.group()).next(), spread + 1L);
         return 1 + slot + before * (Math.max(1, beat / 2) + spread) + random.upTo(Math.max(1, beat / 4));
@@ -405,7 +421,7 @@ final class ReplicaState {
         if (eagerRounds > 0) {
             eagerRounds--;
             int beat = config.timing().heartbeatTicks();
-            return Math.max(1, beat / 2) + config.timing().spreadTicks() + random.upTo(beat);
+            return Math.max(1, beat / 2) + spreadTicks + random.upTo(beat);
         }
         return drawElectionTicks();
     }

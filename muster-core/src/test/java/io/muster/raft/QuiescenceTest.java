@@ -206,7 +206,7 @@ class QuiescenceTest {
     @Test
     void silenceIsNoLease() {
         ElectionTiming timing = new ElectionTiming(
-                Probe.TIMING.heartbeatTicks(), ELECTION, Probe.TIMING.jitterTicks(), 1, ELECTION / 2, ELECTION / 4, 0);
+                Probe.TIMING.heartbeatTicks(), ELECTION, Probe.TIMING.jitterTicks(), 1, ELECTION / 2, ELECTION / 4);
         Probe reading = new Probe(1, Restored.empty(), timing, 1, 2, 3).lead(2);
         reading.receive(reading.ack(2, 1));
         reading.receive(reading.ack(3, 1));

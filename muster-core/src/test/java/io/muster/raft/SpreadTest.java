@@ -11,11 +11,12 @@ class SpreadTest {
     private static final int SPREAD = 600;
 
     private static int firstCampaign(long self, int group) {
-        ElectionTiming timing = new ElectionTiming(30, 300, 150).withSpread(SPREAD);
+        ElectionTiming timing = new ElectionTiming(30, 300, 150);
         return new ReplicaState(
                         new ReplicaConfig(
                                 self, group, Membership.ofVoters(1, 2, 3), timing, ReplicationLimits.DEFAULT, self),
-                        Restored.empty())
+                        Restored.empty(),
+                        SPREAD)
                 .drawTurnTicks();
     }
 

@@ -71,8 +71,7 @@ public final class TickClock {
                 jitter,
                 patience,
                 ticks(BINDING.toNanos()) + 1,
-                (int) lease,
-                0);
+                (int) lease);
     }
 
     /** How long a node has said nothing when it counts as silent, in nanoseconds. */

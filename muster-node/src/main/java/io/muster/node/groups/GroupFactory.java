@@ -112,7 +112,8 @@ public record GroupFactory(
                 node,
                 environment,
                 random.nextLong() >>> 2,
-                lifetime);
+                lifetime,
+                clock.spreadTicks(id < 0 ? 0 : declared));
         GroupDriver driver = new GroupDriver(groupContext, loop);
         if (id > 0 && GroupIds.isPlaced(name, config())) {
             state.rememberInitial();
@@ -164,8 +165,7 @@ public record GroupFactory(
                 node.self(),
                 group,
                 Membership.NONE,
-                clock.timing(config().timing(), config().leadership().patience())
-                        .withSpread(clock.spreadTicks(group < 0 ? 0 : declared)),
+                clock.timing(config().timing(), config().leadership().patience()),
                 environment.limits(limits),
                 random.nextLong(),
                 config().membership().witness());

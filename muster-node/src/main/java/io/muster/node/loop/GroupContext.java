@@ -23,6 +23,7 @@ import io.muster.raft.Restored;
  * @param environment clocks and threads
  * @param seed start of its numbers of reads and calls, other than in any earlier life of this node
  * @param lifetime how long it lasts
+ * @param spreadTicks the period over which the elections of this node's groups are spread
  */
 public record GroupContext(
         int id,
@@ -35,4 +36,5 @@ public record GroupContext(
         NodePorts node,
         NodeEnvironment environment,
         long seed,
-        GroupLifetime lifetime) {}
+        GroupLifetime lifetime,
+        int spreadTicks) {}

@@ -138,7 +138,7 @@ public final class GroupDriver {
     }
 
     private void open(Restored restored) {
-        replica = new Replica(groupContext.config(), restored);
+        replica = new Replica(groupContext.config(), restored, groupContext.spreadTicks());
         effects = new Effects();
         publisher = new StatusPublisher(
                 groupContext, leadership, replica.status(), restored.hardState().commit());
