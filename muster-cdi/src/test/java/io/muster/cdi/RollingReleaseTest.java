@@ -26,10 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A version with more writes takes the place of the one before, node by node, while callers go on. */
+@Tag("deep")
 class RollingReleaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -22,10 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole applications in the simulator: what a user tests of a bean with {@link MusterTest}. */
 @MusterTest(nodes = 3, seed = 42, beans = SeatsTest.Seats.class)
+@Tag("deep")
 class SeatsTest {
     /** The seats of a theatre. */
     @Replicated

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes on sockets, each with its log and its snapshots in MVStores. */
+@Tag("deep")
 final class MvClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int NODES = 3;

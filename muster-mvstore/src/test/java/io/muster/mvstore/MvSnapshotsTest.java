@@ -22,9 +22,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("deep")
 final class MvSnapshotsTest extends SnapshotStoreContract {
     private static final LogOwner OWNER = new LogOwner(new UUID(5, 6), "n1", 7);
     private static final int MIB = 1 << 20;

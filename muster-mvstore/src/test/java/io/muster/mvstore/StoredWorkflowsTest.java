@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Simulated nodes, of which only n1 keeps its closed workflows in a real MVStore file. */
+@Tag("deep")
 class StoredWorkflowsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SHARD = "muster-shard-0";

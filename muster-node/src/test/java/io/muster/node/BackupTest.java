@@ -48,6 +48,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of real nodes, started through the public API. */
+@Tag("deep")
 final class BackupTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int ACCOUNTS = 50;
@@ -295,7 +296,6 @@ final class BackupTest {
     }
 
     @Test
-    @Tag("deep")
     void nodesThatAreToldToJoinWaitForTheRestoredOne() {
         restore("new1", backupOfOneTransfer());
         for (int number = 3; number > 0; number--) {

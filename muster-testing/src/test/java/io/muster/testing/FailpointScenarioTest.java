@@ -42,7 +42,7 @@ class FailpointScenarioTest {
     })
     void aSnapshotArrivesAlthoughANodeStopsOnItsWay(Failpoint place, Part part) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
-            SimCluster cluster = SimCluster.start(81, THREE);
+            SimCluster cluster = SimCluster.start(82, THREE);
             Caller caller = cluster.caller();
             SimNode leader = cluster.leader();
             SimNode receiver = cluster.otherThan(leader);

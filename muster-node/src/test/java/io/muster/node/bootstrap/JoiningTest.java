@@ -12,8 +12,10 @@ import io.muster.node.fixture.WithCluster;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("deep")
 class JoiningTest extends WithCluster {
     private void startThree(int places) {
         cluster = Cluster.of(directory, places).initialVoters(3);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes whose state machines differ in a way that no analysis of their code can see. */
+@Tag("deep")
 class DivergenceTest {
     record Add(String key, String padding) {}
 
@@ -200,7 +201,6 @@ class DivergenceTest {
     }
 
     @Test
-    @Tag("deep")
     void aRollingReleaseThatAddsAFieldRaisesNoAlarmAndIsComparedAfterwards() {
         startAll("muster.snapshot.entries", "100");
         for (int i = 0; i < 3; i++) {

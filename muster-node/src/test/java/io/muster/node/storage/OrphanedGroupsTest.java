@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a release leaves behind that drops a group, or renames it. */
+@Tag("deep")
 class OrphanedGroupsTest {
     private static final int WRITES = 400;
 

@@ -48,7 +48,7 @@ public abstract class WorkflowEngineContract {
     /** The workflow code by input; a test replaces an entry to deploy other code. */
     protected final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
-    private final List<WorkflowRegistry> registries = new CopyOnWriteArrayList<>();
+    protected final List<WorkflowRegistry> registries = new CopyOnWriteArrayList<>();
 
     /** Starts the engine, and calls {@link #register} on each of its nodes. */
     protected abstract Workflows open();

@@ -48,6 +48,8 @@ class JournalEngineTest extends WorkflowEngineContract {
 
     @Override
     protected Workflows open() {
+        // They would keep the clusters of earlier seeds on the heap.
+        registries.clear();
         cluster = new ServiceCluster(
                 seed,
                 properties,
