@@ -90,13 +90,7 @@ public record GroupFactory(
             handler.opened(stored.index(), stored.term());
         }
         if (!stateless && environment.comparesReplicas()) {
-            state.compareWithPeers(new DivergenceContext(
-                    name,
-                    config(),
-                    (peer, payload) -> loop.events().offer(new LoopEvent.ToPeer(id, peer, payload)),
-                    events,
-                    node.metrics(),
-                    environment::nanoTime));
+            state.compareWithPeers(divergenceContext(name, id));
         }
         long replayed = restored.terms().lastIndex();
         state.traceWith(entry ->
@@ -146,6 +140,16 @@ public record GroupFactory(
         if (snapshot != null) {
             loop.applier(id).offer(new ApplyTask.Restore(id, state, snapshot));
         }
+    }
+
+    private DivergenceContext divergenceContext(String name, int id) {
+        return new DivergenceContext(
+                name,
+                config(),
+                (peer, payload) -> loop.events().offer(new LoopEvent.ToPeer(id, peer, payload)),
+                events,
+                node.metrics(),
+                environment::nanoTime);
     }
 
     private ReplicaConfig replicaConfig(int group) {
