@@ -270,6 +270,7 @@
     <allow pkg="org.jboss.weld.environment.se"/>
     <allow pkg="io.smallrye.config"/>
     <allow pkg="io.muster"/>
+    <allow class="com.sun.management.ThreadMXBean"/>
     <allow pkg="org.openjdk.jmh"/>
     <allow pkg="org.HdrHistogram"/>
     <allow pkg="org.jgroups"/>
