@@ -73,7 +73,7 @@
             </goals>
             <configuration>
               <includes>
-                <include>io/muster/service/flow/WorkflowEngineContract*</include>
+                <include>io/muster/service/workflow/internal/WorkflowEngineContract*</include>
               </includes>
             </configuration>
           </execution>

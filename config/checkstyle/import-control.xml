@@ -195,7 +195,8 @@
     <allow pkg="io.grpc"/>
     <allow pkg="com.google.protobuf"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(codec|temporal\.spi|service\.(base|flow|sql|workflow))" regex="true"/>
+    <disallow pkg="io.muster.service.workflow.internal.journal"/>
+    <allow pkg="io.muster.(codec|temporal\.spi|service\.(internal|workflow))" regex="true"/>
   </subpackage>
 
   <!-- The CDI binding sees the API and the codec, but no log, wire format or socket. -->

@@ -1,7 +1,7 @@
 package io.muster.cli;
 
 import io.muster.Backup;
-import io.muster.service.json.Json;
+import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;

@@ -1,13 +1,13 @@
 package io.muster.temporal;
 
 import io.muster.Host;
-import io.muster.service.base.Bytes;
-import io.muster.service.base.Waits;
-import io.muster.service.flow.ActivityType;
-import io.muster.service.flow.Attempt;
-import io.muster.service.flow.Fault;
-import io.muster.service.flow.WorkflowCatalog;
-import io.muster.service.sql.SqlSteps;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.temporal.activity.Activity;
 import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.DynamicActivity;

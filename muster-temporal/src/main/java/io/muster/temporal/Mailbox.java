@@ -1,8 +1,8 @@
 package io.muster.temporal;
 
 import io.muster.codec.MalformedValueException;
-import io.muster.service.base.Bytes;
-import io.muster.service.base.Driver;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.common.converter.EncodedValues;
 import io.temporal.workflow.DynamicSignalHandler;

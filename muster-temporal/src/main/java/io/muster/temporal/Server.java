@@ -6,7 +6,7 @@ import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
-import io.muster.service.base.Names;
+import io.muster.service.internal.Names;
 import io.muster.temporal.spi.TemporalConnection;
 import io.temporal.api.errordetails.v1.NamespaceNotFoundFailure;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc.WorkflowServiceBlockingStub;

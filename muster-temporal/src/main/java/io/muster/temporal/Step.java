@@ -1,10 +1,10 @@
 package io.muster.temporal;
 
-import io.muster.service.base.Bytes;
-import io.muster.service.flow.ActivityType;
-import io.muster.service.flow.Fault;
-import io.muster.service.flow.Steps;
+import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.Steps;
 import io.temporal.workflow.CancellationScope;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;

@@ -1,12 +1,12 @@
 package io.muster.temporal;
 
 import com.google.protobuf.ByteString;
-import io.muster.service.base.Bytes;
-import io.muster.service.base.ServiceCodecs;
-import io.muster.service.flow.Fault;
-import io.muster.service.flow.Pages;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.Pages;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.api.common.v1.Payloads;
 import java.util.List;

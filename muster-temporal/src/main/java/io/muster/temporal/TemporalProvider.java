@@ -1,10 +1,10 @@
 package io.muster.temporal;
 
 import io.muster.MusterNode;
-import io.muster.service.flow.WorkflowCatalog;
-import io.muster.service.flow.WorkflowEngine;
-import io.muster.service.flow.WorkflowEngineProvider;
-import io.muster.service.sql.SqlSteps;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowEngineProvider;
 
 /** Provides the engine for {@code muster.workflow.engine=temporal}. */
 public final class TemporalProvider implements WorkflowEngineProvider {

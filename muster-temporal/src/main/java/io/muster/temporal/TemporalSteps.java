@@ -1,18 +1,18 @@
 package io.muster.temporal;
 
-import io.muster.service.base.Bytes;
-import io.muster.service.base.Names;
-import io.muster.service.flow.ActivityType;
-import io.muster.service.flow.Ending;
-import io.muster.service.flow.Fault;
-import io.muster.service.flow.Payloads;
-import io.muster.service.flow.Steps;
-import io.muster.service.flow.WorkflowType;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.HistoryEntry.Kind;
 import io.muster.service.workflow.HistoryEntry.Outcome;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.activity.ActivityOptions;
 import io.temporal.api.enums.v1.ParentClosePolicy;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;

@@ -1,11 +1,11 @@
 package io.muster.temporal;
 
-import io.muster.service.base.Bytes;
-import io.muster.service.flow.Ending;
-import io.muster.service.flow.WorkflowCatalog;
-import io.muster.service.flow.WorkflowType;
+import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.common.converter.EncodedValues;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;

@@ -3,7 +3,7 @@ package io.muster.cdi.extension;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.WriteInvocation;
-import io.muster.service.base.WorkflowThread;
+import io.muster.service.internal.WorkflowThread;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;

@@ -4,7 +4,7 @@ import io.muster.ApplicationFailedException;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.NotLeaderException;
-import io.muster.service.admin.HttpStatus;
+import io.muster.service.management.internal.HttpStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

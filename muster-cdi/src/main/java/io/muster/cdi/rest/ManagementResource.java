@@ -1,8 +1,8 @@
 package io.muster.cdi.rest;
 
 import io.muster.cdi.service.ServiceRuntime;
-import io.muster.service.admin.ApiRequest;
-import io.muster.service.admin.ApiResponse;
+import io.muster.service.management.internal.ApiRequest;
+import io.muster.service.management.internal.ApiResponse;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;

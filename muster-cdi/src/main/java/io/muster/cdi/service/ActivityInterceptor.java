@@ -1,7 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.Activity;
-import io.muster.service.flow.ActivityType;
+import io.muster.service.workflow.internal.ActivityType;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;

@@ -1,6 +1,6 @@
 package io.muster.cdi.service;
 
-import io.muster.service.flow.ActivityType;
+import io.muster.service.workflow.internal.ActivityType;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.lang.reflect.Method;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.cdi.service;
 
 import io.muster.service.Service;
-import io.muster.service.base.Names;
 import io.muster.service.collection.ReplicatedCollections;
-import io.muster.service.data.CollectionTypes;
+import io.muster.service.collection.internal.CollectionTypes;
+import io.muster.service.internal.Names;
 import jakarta.inject.Named;
 import jakarta.inject.Qualifier;
 import java.lang.reflect.Field;

@@ -5,7 +5,7 @@ import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.StoredMessage;
-import io.muster.service.rpc.CurrentEntity;
+import io.muster.service.entity.internal.CurrentEntity;
 import io.muster.service.sharding.Sharding;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;

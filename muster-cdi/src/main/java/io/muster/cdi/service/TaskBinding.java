@@ -6,7 +6,7 @@ import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
-import io.muster.service.base.Names;
+import io.muster.service.internal.Names;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;

@@ -1,8 +1,8 @@
 package io.muster.cdi.service;
 
-import io.muster.service.flow.CurrentActivity;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.CurrentActivity;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Produces;

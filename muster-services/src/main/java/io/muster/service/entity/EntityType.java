@@ -1,6 +1,6 @@
 package io.muster.service.entity;
 
-import io.muster.service.base.Names;
+import io.muster.service.internal.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.Outcome;
-import io.muster.service.json.Json;
+import io.muster.service.internal.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

@@ -5,7 +5,7 @@ import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.Outcome;
 import io.muster.service.entity.StoredMessage;
-import io.muster.service.json.Json;
+import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;

@@ -1,6 +1,6 @@
 package io.muster.service.schedule;
 
-import io.muster.service.base.Names;
+import io.muster.service.internal.Names;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

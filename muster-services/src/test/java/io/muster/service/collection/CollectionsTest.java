@@ -16,7 +16,7 @@ import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
-import io.muster.service.base.Waits;
+import io.muster.service.internal.Waits;
 import io.muster.testing.linear.Action;
 import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;

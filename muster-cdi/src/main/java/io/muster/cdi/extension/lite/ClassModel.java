@@ -2,7 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.Replicated;
 import io.muster.service.collection.ReplicatedMap;
-import io.muster.service.data.CollectionTypes;
+import io.muster.service.collection.internal.CollectionTypes;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.TransientTopic;
 import jakarta.enterprise.inject.Instance;

@@ -1,0 +1,89 @@
+package io.muster.service.collection.internal;
+
+import io.muster.codec.Codecs;
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.collection.ReplicatedList;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedObject;
+import io.muster.service.collection.ReplicatedOnce;
+import io.muster.service.collection.ReplicatedPriorityQueue;
+import io.muster.service.collection.ReplicatedRef;
+import io.muster.service.collection.ReplicatedSet;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Checks the generic types of collections and builds their codecs. This class is thread-safe. */
+public final class CollectionTypes {
+    /** These names are stored. */
+    private static final Map<Class<?>, String> KINDS = Map.of(
+            ReplicatedMap.class, "map",
+            ReplicatedSet.class, "set",
+            ReplicatedList.class, "list",
+            ReplicatedPriorityQueue.class, "queue",
+            ReplicatedRef.class, "ref",
+            ReplicatedOnce.class, "once",
+            ReplicatedCounter.class, "counter");
+
+    private final Codecs codecs = new Codecs();
+    private final Map<List<Type>, Shape> shapes = new ConcurrentHashMap<>();
+
+    /** The stored type of a collection, and the function that makes a view of one. */
+    record Shape(String type, Function<DataAccess, ReplicatedObject<?>> view) {}
+
+    /** Returns whether a class is one of the collection interfaces. */
+    public static boolean isCollection(Class<?> type) {
+        return KINDS.containsKey(type);
+    }
+
+    /** Returns the stored form of a collection's generic type, or throws {@link IllegalArgumentException}. */
+    public String describe(Type type) {
+        return shape(type).type();
+    }
+
+    Shape shape(Type type) {
+        return shape(
+                Element.rawOf(type),
+                type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0]);
+    }
+
+    Shape shape(Class<?> kind, Type... arguments) {
+        List<Type> key =
+                Stream.concat(Stream.<Type>of(kind), Stream.of(arguments)).toList();
+        return shapes.computeIfAbsent(key, unused -> build(kind, arguments));
+    }
+
+    private synchronized Shape build(Class<?> kind, Type[] arguments) {
+        if (!isCollection(kind) || arguments.length != kind.getTypeParameters().length) {
+            throw new IllegalArgumentException(kind.getSimpleName()
+                    + " is not a collection with its type arguments. Write a type such as ReplicatedMap<String, Long>");
+        }
+        if (arguments.length == 0) {
+            Element<Long> numbers = new Element<>(codecs, Long.class, "value");
+            return new Shape("counter", access -> new CounterView(new RefView<>(new Slots<>(access, numbers))));
+        }
+        boolean keyed = arguments.length == 2 || kind == ReplicatedSet.class;
+        if (keyed) {
+            Element.checkKey(arguments[0], 0);
+        }
+        Element<Object> first = new Element<>(codecs, arguments[0], keyed ? "key" : "value");
+        Element<Object> last = new Element<>(codecs, arguments[arguments.length - 1], "value");
+        Element<Boolean> flags = new Element<>(codecs, Boolean.class, "value");
+        String name = Objects.requireNonNull(KINDS.get(kind));
+        return new Shape(
+                name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",
+                access -> switch (name) {
+                    case "map" -> new MapView<>(first, new Slots<>(access, last));
+                    case "set" -> new SetView<>(new MapView<>(first, new Slots<>(access, flags)));
+                    case "list" -> new ListView<>(access, last);
+                    case "queue" -> new QueueView<>(access, first, last);
+                    case "ref" -> new RefView<>(new Slots<>(access, last));
+                    default -> new OnceView<>(new RefView<>(new Slots<>(access, last)));
+                });
+    }
+}

@@ -1,0 +1,63 @@
+package io.muster.service.collection.internal;
+
+import io.muster.WriteOptions;
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.internal.Bytes;
+
+/** Implements {@link ReplicatedCounter} as a reference in which no value stands for 0. */
+record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<ReplicatedCounter> {
+    @Override
+    public DataAccess access() {
+        return ref.access();
+    }
+
+    @Override
+    public ReplicatedCounter with(DataAccess other) {
+        return new CounterView(ref.with(other));
+    }
+
+    @Override
+    public long get() {
+        return ref.get().orElse(0L);
+    }
+
+    @Override
+    public long increment() {
+        return add(1);
+    }
+
+    @Override
+    public long add(long delta) {
+        return add(delta, access().group().options());
+    }
+
+    @Override
+    public long add(long delta, String idempotencyKey) {
+        return add(delta, access().group().options().withIdempotencyKey(idempotencyKey));
+    }
+
+    private long add(long delta, WriteOptions options) {
+        // A present counter may always change, so only the cost of a new entry counts.
+        access().admit(Bytes.EMPTY, Bytes.EMPTY);
+        if (access().write(new DataCommand.Add(name(), access().type(), delta), options)
+                instanceof DataReply.Count sum) {
+            return sum.value();
+        }
+        throw new ArithmeticException("adding " + delta + " to '" + name() + "' would overflow; nothing was changed");
+    }
+
+    @Override
+    public long set(long value) {
+        return (value == 0 ? ref.clear() : ref.set(value)).orElse(0L);
+    }
+
+    @Override
+    public boolean compareAndSet(long expected, long value) {
+        return ref.compareAndSet(expected == 0 ? null : expected, value == 0 ? null : value);
+    }
+
+    @Override
+    public String toString() {
+        return ref.toString();
+    }
+}

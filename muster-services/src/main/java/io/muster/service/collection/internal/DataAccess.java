@@ -1,0 +1,171 @@
+package io.muster.service.collection.internal;
+
+import io.muster.Consistency;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes one collection through this node.
+ *
+ * @param group the group of all collections
+ * @param table this node's replica, for queries
+ * @param maxBytes the bound of all collections together
+ * @param name the name of the collection
+ * @param type its kind and the names of its types
+ * @param level the consistency of reads
+ * @param writable false for a read-only view
+ */
+record DataAccess(
+        ServiceGroup<DataCommand, DataReply> group,
+        DataTable table,
+        long maxBytes,
+        String name,
+        String type,
+        Consistency level,
+        boolean writable) {
+    static final int PAGE_ENTRIES = 256;
+    static final int PAGE_BYTES = 1 << 20;
+
+    private static final Duration TTL_MAX = Duration.ofDays(36_525);
+
+    DataAccess readOnly() {
+        return new DataAccess(group, table, maxBytes, name, type, level, false);
+    }
+
+    DataAccess at(Consistency other) {
+        if (other == Consistency.SESSION || other == Consistency.BOUNDED) {
+            throw new IllegalArgumentException(
+                    "a collection cannot be read at level " + other + ": use LINEARIZABLE, LEASE or LOCAL");
+        }
+        return new DataAccess(group, table, maxBytes, name, type, other, writable);
+    }
+
+    <T extends @Nullable Object> T read(Supplier<T> query) {
+        return group.read(level, () -> {
+            String other = table.otherType(name, type);
+            if (other != null) {
+                throw wrongType(other);
+            }
+            return query.get();
+        });
+    }
+
+    int size() {
+        return read(() -> table.keys(name).size());
+    }
+
+    long version() {
+        return read(() -> table.version(name));
+    }
+
+    CompletableFuture<Long> reaches(long version, Duration timeout) {
+        return group.group().whenApplied(version, timeout);
+    }
+
+    @Nullable
+    Bytes find(Bytes key) {
+        DataTable.Row row = this.<DataTable.@Nullable Row>read(() -> table.find(name, key));
+        return row == null ? null : row.value();
+    }
+
+    DataReply write(DataCommand.Typed command) {
+        return write(command, group.options());
+    }
+
+    DataReply write(DataCommand.Typed command, WriteOptions options) {
+        checkWritable();
+        DataReply reply = group.call(command, options);
+        if (reply instanceof DataReply.WrongType wrong) {
+            throw wrongType(wrong.type());
+        }
+        return reply;
+    }
+
+    void checkWritable() {
+        if (!writable) {
+            throw new UnsupportedOperationException("this view of '" + name + "' is read-only");
+        }
+    }
+
+    DataReply update(Bytes key, DataCommand.Condition when, Bytes expected, @Nullable Bytes value, long ttlMillis) {
+        if (value != null) {
+            admit(key, value);
+        }
+        return write(
+                value != null && when == DataCommand.Condition.ALWAYS && ttlMillis == 0
+                        ? new DataCommand.Put(name, type, key, value)
+                        : new DataCommand.Update(name, type, key, when, expected, value, ttlMillis));
+    }
+
+    /** Replaces a value, where null stands for none, if its bytes are the expected ones. */
+    DataReply swap(Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        return expected == null
+                ? update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0)
+                : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
+    }
+
+    void clear() {
+        write(new DataCommand.Clear(name, type));
+    }
+
+    /** Refuses an entry that does not fit. A replacement counts only by its growth. */
+    void admit(Bytes key, Bytes value) {
+        long weight = (long) DataTable.ENTRY_OVERHEAD + key.size() + value.size();
+        if (table.bytes() + weight > maxBytes) {
+            admit(weight - group.read(() -> DataTable.weight(key, table.find(name, key))));
+        }
+    }
+
+    void admit(long growth) {
+        if (growth > 0 && table.bytes() + growth > maxBytes) {
+            throw new OverloadedException("muster.collections.max-bytes (" + maxBytes + " bytes)", Driver.IDLE, null);
+        }
+    }
+
+    /** Returns the value that a command replaced, removed or left unchanged, or null. */
+    static @Nullable Bytes valueOf(DataReply reply) {
+        return switch (reply) {
+            case DataReply.Item item -> item.value();
+            case DataReply.Unchanged unchanged -> unchanged.value();
+            default -> null;
+        };
+    }
+
+    static long millis(Duration ttl) {
+        if (ttl.compareTo(Duration.ofMillis(1)) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+            throw new IllegalArgumentException("a time to live of " + ttl + ": use 1 millisecond to 100 years");
+        }
+        return ttl.toMillis();
+    }
+
+    /** Returns a check that ends an optimistic loop after {@code muster.write.timeout}. */
+    Runnable contentionLimit() {
+        long deadline = Waits.deadline(group.host(), group.options().timeout());
+        return () -> {
+            if (Waits.left(group.host(), deadline).isNegative()) {
+                throw new ServiceException(
+                        "MUSTER-0832",
+                        ServiceException.Reason.UNAVAILABLE,
+                        "other writes to '" + name + "' came first until muster.write.timeout, and nothing was changed:"
+                                + " retry, or use a counter or a lock for this value");
+            }
+        };
+    }
+
+    private ServiceException wrongType(String stored) {
+        return new ServiceException(
+                "MUSTER-0830",
+                ServiceException.Reason.CONFLICT,
+                "'" + name + "' is a " + stored + ", not a " + type + ": use its type or another name, or add @Formerly"
+                        + " to a class that was renamed");
+    }
+}

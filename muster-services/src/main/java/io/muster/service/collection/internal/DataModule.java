@@ -1,0 +1,123 @@
+package io.muster.service.collection.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.Consistency;
+import io.muster.MusterNode;
+import io.muster.service.collection.ReplicatedCollections;
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.collection.ReplicatedList;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedObject;
+import io.muster.service.collection.ReplicatedOnce;
+import io.muster.service.collection.ReplicatedPriorityQueue;
+import io.muster.service.collection.ReplicatedRef;
+import io.muster.service.collection.ReplicatedSet;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.TimerDriver;
+import io.muster.spi.CommandHandler;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the group {@code muster-data} and implements {@link ReplicatedCollections} on it. */
+public final class DataModule implements ServiceModule, ReplicatedCollections {
+    private final DataState state = new DataState();
+    private final ServiceState<DataCommand, DataReply> handler =
+            new ServiceState<>("collections", DataCommand.class, DataReply.class, state);
+    private final CollectionTypes types = new CollectionTypes();
+    private volatile @Nullable Running running;
+
+    private record Running(ServiceGroup<DataCommand, DataReply> group, long maxBytes, TimerDriver timers) {}
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of(DataState.GROUP, handler);
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
+        long maxBytes = node.config()
+                .number(ConfigKeys.named("muster.collections.max-bytes"))
+                .orElseThrow();
+        node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
+        running = new Running(group, maxBytes, TimerDriver.start(group, new DataCommand.Tick()));
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running, "the collections have not started");
+    }
+
+    @Override
+    public void stop() {
+        running().timers().stop();
+    }
+
+    private ReplicatedObject<?> view(String name, CollectionTypes.Shape shape) {
+        return shape.view()
+                .apply(new DataAccess(
+                        running().group(),
+                        state.table(),
+                        running().maxBytes(),
+                        Names.check("collection", name),
+                        shape.type(),
+                        Consistency.LINEARIZABLE,
+                        true));
+    }
+
+    @Override
+    public ReplicatedObject<?> of(String name, Type type) {
+        return view(name, types.shape(type));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from these classes
+    public <K, V> ReplicatedMap<K, V> map(String name, Class<K> keyType, Class<V> valueType) {
+        return (ReplicatedMap<K, V>) view(name, types.shape(ReplicatedMap.class, keyType, valueType));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <E> ReplicatedSet<E> set(String name, Class<E> elementType) {
+        return (ReplicatedSet<E>) view(name, types.shape(ReplicatedSet.class, elementType));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <E> ReplicatedList<E> list(String name, Class<E> elementType) {
+        return (ReplicatedList<E>) view(name, types.shape(ReplicatedList.class, elementType));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from these classes
+    public <K, V> ReplicatedPriorityQueue<K, V> priorityQueue(String name, Class<K> keyType, Class<V> valueType) {
+        return (ReplicatedPriorityQueue<K, V>)
+                view(name, types.shape(ReplicatedPriorityQueue.class, keyType, valueType));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <T> ReplicatedRef<T> ref(String name, Class<T> type) {
+        return (ReplicatedRef<T>) view(name, types.shape(ReplicatedRef.class, type));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <T> ReplicatedOnce<T> once(String name, Class<T> type) {
+        return (ReplicatedOnce<T>) view(name, types.shape(ReplicatedOnce.class, type));
+    }
+
+    @Override
+    public ReplicatedCounter counter(String name) {
+        return (ReplicatedCounter) of(name, ReplicatedCounter.class);
+    }
+
+    @Override
+    public void delete(String name) {
+        running().group().call(new DataCommand.Delete(Names.check("collection", name)));
+    }
+}

@@ -1,0 +1,147 @@
+package io.muster.service.collection.internal;
+
+import io.muster.ApplyContext;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.ServiceLogic;
+import io.muster.service.internal.Tables;
+import java.util.NavigableMap;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The state machine of the group {@code muster-data}. Keys and values are bytes, so no user code runs in apply. */
+final class DataState implements ServiceLogic<DataCommand, DataReply> {
+    static final String GROUP = "muster-data";
+
+    private static final DataReply DONE = new DataReply.Done();
+
+    private final Tables tables = new Tables();
+    private final DataTable table = new DataTable(tables);
+    private final ListRows lists = new ListRows(table);
+    private final Counter arrivals = tables.counter("arrivals");
+    private final TypeCodec<Long> numbers = ServiceCodecs.of(Long.class);
+
+    DataTable table() {
+        return table;
+    }
+
+    @Override
+    public Tables tables() {
+        return tables;
+    }
+
+    @Override
+    public DataReply apply(DataCommand command, ApplyContext context) {
+        String other = command instanceof DataCommand.Typed typed ? table.otherType(typed.name(), typed.type()) : null;
+        if (other != null) {
+            return new DataReply.WrongType(other);
+        }
+        return switch (command) {
+            case DataCommand.Put put -> displaced(Bytes.EMPTY, table.put(put, put.key(), put.value(), 0, context));
+            case DataCommand.Update update -> update(update, context);
+            case DataCommand.PutAll all -> putAll(all, context);
+            case DataCommand.Add add -> add(add, context);
+            case DataCommand.Clear clear -> table.removeAll(clear.name(), table.keys(clear.name()), context);
+            case DataCommand.Delete delete -> table.removeAll(delete.name(), table.keys(delete.name()), context);
+            case DataCommand.Tick tick -> table.expire(context);
+            case DataCommand.Splice splice -> lists.splice(splice, context);
+            case DataCommand.Swap swap -> lists.swap(swap, context);
+            case DataCommand.Truncate truncate -> lists.truncate(truncate, context);
+            case DataCommand.Offer offer -> offer(offer, context);
+            case DataCommand.Poll poll -> poll(poll.name(), poll.highest(), context);
+            case DataCommand.RemoveRange range -> removeRange(range, context);
+        };
+    }
+
+    static DataReply displaced(Bytes key, DataTable.@Nullable Row row) {
+        return row == null ? DONE : new DataReply.Item(key, row.value(), row.priority());
+    }
+
+    private DataReply update(DataCommand.Update update, ApplyContext context) {
+        DataTable.Row row = table.find(update.name(), update.key());
+        boolean holds =
+                switch (update.when()) {
+                    case ALWAYS -> true;
+                    case ABSENT -> row == null;
+                    case PRESENT -> row != null;
+                    case EQUAL -> row != null && row.value().equals(update.expected());
+                };
+        if (!holds) {
+            return new DataReply.Unchanged(row == null ? null : row.value());
+        }
+        Bytes value = update.value();
+        return displaced(
+                Bytes.EMPTY,
+                value == null
+                        ? table.remove(update.name(), update.key(), context)
+                        : table.put(update, update.key(), value, update.ttlMillis(), context));
+    }
+
+    private DataReply putAll(DataCommand.PutAll all, ApplyContext context) {
+        long added = 0;
+        for (int i = 0; i < Math.min(all.keys().size(), all.values().size()); i++) {
+            added += table.put(all, all.keys().get(i), all.values().get(i), 0, context) == null ? 1 : 0;
+        }
+        return new DataReply.Count(added);
+    }
+
+    /** A counter is a reference to a number, in which no value stands for 0. */
+    private DataReply add(DataCommand.Add add, ApplyContext context) {
+        DataTable.Row row = table.find(add.name(), Bytes.EMPTY);
+        long sum;
+        try {
+            long value = row == null
+                    ? 0
+                    : Objects.requireNonNull(numbers.decode(row.value().array()));
+            sum = Math.addExact(value, add.delta());
+        } catch (ArithmeticException overflow) {
+            return new DataReply.Unchanged(null);
+        }
+        if (sum == 0) {
+            table.remove(add.name(), Bytes.EMPTY, context);
+        } else {
+            table.put(add, Bytes.EMPTY, Bytes.of(numbers.encode(sum)), 0, context);
+        }
+        return new DataReply.Count(sum);
+    }
+
+    private DataReply offer(DataCommand.Offer offer, ApplyContext context) {
+        DataTable.Row row = table.find(offer.name(), offer.key());
+        Bytes value = offer.value() != null ? offer.value() : row == null ? null : row.value();
+        if (value == null) {
+            return new DataReply.Unchanged(null);
+        }
+        long arrival = row != null && row.priority() == offer.priority() ? row.arrival() : arrivals.next();
+        table.put(offer, offer.key(), new DataTable.Row(value, context.index(), offer.priority(), arrival), context);
+        return table.keys(offer.name()).size() > offer.capacity() ? poll(offer.name(), false, context) : DONE;
+    }
+
+    private DataReply poll(String name, boolean highest, ApplyContext context) {
+        Bytes key = end(table, name, highest);
+        return key == null ? DONE : displaced(key, table.remove(name, key, context));
+    }
+
+    /** Returns the key of the earliest item with the lowest or highest priority, or null. */
+    static @Nullable Bytes end(DataTable table, String name, boolean highest) {
+        NavigableMap<DataTable.Rank, Bytes> ranks = table.ranks(name);
+        if (ranks.isEmpty()) {
+            return null;
+        }
+        long priority = (highest ? ranks.lastKey() : ranks.firstKey()).priority();
+        return ranks.ceilingEntry(new DataTable.Rank(priority, 0)).getValue();
+    }
+
+    private DataReply removeRange(DataCommand.RemoveRange range, ApplyContext context) {
+        if (range.lowest() > range.highest()) {
+            return new DataReply.Count(0);
+        }
+        var from = new DataTable.Rank(range.lowest(), 0);
+        var to = new DataTable.Rank(range.highest(), Long.MAX_VALUE);
+        return table.removeAll(
+                range.name(),
+                table.ranks(range.name()).subMap(from, true, to, true).values(),
+                context);
+    }
+}

@@ -1,0 +1,197 @@
+package io.muster.service.collection.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.Timers;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The entries of all collections, with what is derived from them. An empty collection leaves nothing behind. */
+final class DataTable {
+    /** An estimate of the heap that an entry needs beside its key and value. */
+    static final int ENTRY_OVERHEAD = 256;
+
+    private final Table<String, Header> headers;
+    private final Table<EntryId, Row> rows;
+    private final Timers<EntryId> expiry;
+    private final Counter lastEmptied;
+    private final Map<String, Content> contents = new HashMap<>();
+    /** Local to this replica: the number of watchers of each name. Other changes need no notice. */
+    private final Map<String, Integer> watched = new ConcurrentHashMap<>();
+
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Written at the first entry and at removals only, so that a put changes one row. */
+    record Header(String type, long lastRemoval) {}
+
+    record EntryId(String name, Bytes key) {}
+
+    /** The arrival is positive for the items of a queue, and otherwise 0. */
+    record Row(Bytes value, long version, long priority, long arrival) {}
+
+    /** The notice of a change. */
+    record Changed(String name, Bytes key, Bytes value, boolean removed, boolean expired) {}
+
+    /** A position in a queue. */
+    record Rank(long priority, long arrival) implements Comparable<Rank> {
+        @Override
+        public int compareTo(Rank other) {
+            int order = Long.compare(priority, other.priority);
+            return order != 0 ? order : Long.compare(arrival, other.arrival);
+        }
+    }
+
+    private static final class Content {
+        final NavigableSet<Bytes> keys = new TreeSet<>();
+        final NavigableMap<Rank, Bytes> ranks = new TreeMap<>();
+        long lastPut;
+    }
+
+    DataTable(Tables tables) {
+        headers = tables.table("collections", String.class, Header.class);
+        rows = tables.table("entries", EntryId.class, Row.class);
+        expiry = tables.timers("expiry", EntryId.class);
+        lastEmptied = tables.counter("emptied");
+        rows.index(this::index);
+    }
+
+    private void index(EntryId id, @Nullable Row before, @Nullable Row after) {
+        Content content = contents.computeIfAbsent(id.name(), name -> new Content());
+        bytes.addAndGet(weight(id.key(), after) - weight(id.key(), before));
+        if (before != null && before.arrival() > 0) {
+            content.ranks.remove(new Rank(before.priority(), before.arrival()));
+        }
+        if (after == null) {
+            content.keys.remove(id.key());
+            if (content.keys.isEmpty()) {
+                contents.remove(id.name());
+            }
+            return;
+        }
+        content.lastPut = Math.max(content.lastPut, after.version());
+        if (before == null) {
+            content.keys.add(id.key());
+        }
+        if (after.arrival() > 0) {
+            content.ranks.put(new Rank(after.priority(), after.arrival()), id.key());
+        }
+    }
+
+    static long weight(Bytes key, @Nullable Row row) {
+        return row == null
+                ? 0
+                : (long) ENTRY_OVERHEAD + key.size() + row.value().size();
+    }
+
+    /** Returns the estimated size of all collections. Any thread may call it. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    void watch(String name, int change) {
+        watched.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
+    }
+
+    /** Returns the stored type of a collection if it is not the given one, and otherwise null. */
+    @Nullable
+    String otherType(String name, String type) {
+        Header header = headers.find(name);
+        return header == null || header.type().equals(type) ? null : header.type();
+    }
+
+    long version(String name) {
+        Content content = contents.get(name);
+        return content == null
+                ? lastEmptied.value()
+                : Math.max(content.lastPut, headers.require(name).lastRemoval());
+    }
+
+    @Nullable
+    Row find(String name, Bytes key) {
+        return rows.find(new EntryId(name, key));
+    }
+
+    Row require(String name, Bytes key) {
+        return rows.require(new EntryId(name, key));
+    }
+
+    NavigableSet<Bytes> keys(String name) {
+        Content content = contents.get(name);
+        return content == null ? Collections.emptyNavigableSet() : content.keys;
+    }
+
+    NavigableMap<Rank, Bytes> ranks(String name) {
+        Content content = contents.get(name);
+        return content == null ? Collections.emptyNavigableMap() : content.ranks;
+    }
+
+    @Nullable
+    Row put(DataCommand.Typed command, Bytes key, Row row, ApplyContext context) {
+        Row before = rows.put(new EntryId(command.name(), key), row);
+        if (before == null && headers.find(command.name()) == null) {
+            headers.put(command.name(), new Header(command.type(), 0));
+        }
+        if (watched.containsKey(command.name())) {
+            context.publish(new Changed(command.name(), key, row.value(), false, false));
+        }
+        return before;
+    }
+
+    @Nullable
+    Row put(DataCommand.Typed command, Bytes key, Bytes value, long ttlMillis, ApplyContext context) {
+        if (ttlMillis > 0) {
+            expiry.set(new EntryId(command.name(), key), context.time().plusMillis(ttlMillis));
+        } else if (ttlMillis == 0 && expiry.size() > 0) {
+            expiry.cancel(new EntryId(command.name(), key));
+        }
+        return put(command, key, new Row(value, context.index(), 0, 0), context);
+    }
+
+    @Nullable
+    Row remove(String name, Bytes key, ApplyContext context) {
+        return remove(new EntryId(name, key), false, context);
+    }
+
+    private @Nullable Row remove(EntryId id, boolean expired, ApplyContext context) {
+        Row before = rows.remove(id);
+        if (before == null) {
+            return null;
+        }
+        expiry.cancel(id);
+        Header header = headers.require(id.name());
+        if (!contents.containsKey(id.name())) {
+            headers.remove(id.name());
+            lastEmptied.set(context.index());
+        } else if (header.lastRemoval() != context.index()) {
+            headers.put(id.name(), new Header(header.type(), context.index()));
+        }
+        if (watched.containsKey(id.name())) {
+            context.publish(new Changed(id.name(), id.key(), before.value(), true, expired));
+        }
+        return before;
+    }
+
+    DataReply removeAll(String name, Collection<Bytes> keys, ApplyContext context) {
+        List<Bytes> copy = List.copyOf(keys);
+        copy.forEach(key -> remove(name, key, context));
+        return new DataReply.Count(copy.size());
+    }
+
+    DataReply expire(ApplyContext context) {
+        expiry.takeDue(context.time(), Timers.PER_TICK).forEach(id -> remove(id, true, context));
+        return new DataReply.Done();
+    }
+}

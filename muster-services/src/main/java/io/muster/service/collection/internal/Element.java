@@ -1,0 +1,122 @@
+package io.muster.service.collection.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.ServiceException;
+import io.muster.codec.Codecs;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.TypeNames;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the keys or the values of one collection at the caller.
+ *
+ * @param <T> the type of the keys or values
+ */
+final class Element<T> {
+    static final int BYTES_MAX = 1 << 20;
+
+    private static final Set<Class<?>> SIMPLE_KEYS = Set.of(
+            String.class,
+            Long.class,
+            Integer.class,
+            Short.class,
+            Byte.class,
+            Character.class,
+            Boolean.class,
+            UUID.class);
+
+    private final TypeCodec<T> codec;
+    private final Class<?> raw;
+    private final String name;
+
+    Element(Codecs codecs, Type type, String role) {
+        Type boxed = type instanceof Class<?> plain ? box(plain) : type;
+        this.name = TypeNames.of(boxed);
+        try {
+            this.codec = codecs.of(boxed, "its " + role);
+        } catch (NotEncodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        this.raw = rawOf(boxed);
+    }
+
+    private static Class<?> box(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
+    }
+
+    static Class<?> rawOf(Type type) {
+        return switch (type) {
+            case Class<?> plain -> plain;
+            case ParameterizedType generic -> rawOf(generic.getRawType());
+            default -> Object.class;
+        };
+    }
+
+    /** Keys are compared by their bytes, so equal keys must always have equal bytes. */
+    static void checkKey(Type type, int depth) {
+        Class<?> raw = box(rawOf(type));
+        if (raw.isRecord() && depth < 8) {
+            Stream.of(raw.getRecordComponents()).forEach(part -> checkKey(part.getGenericType(), depth + 1));
+        } else if (!raw.isEnum() && !SIMPLE_KEYS.contains(raw)) {
+            throw new IllegalArgumentException(type.getTypeName()
+                    + " cannot be part of a key. Use a string, an integer, a boolean, an enum, a UUID"
+                    + " or a record of these");
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    Bytes encode(T value) {
+        byte[] bytes;
+        try {
+            bytes = codec.encode(Objects.requireNonNull(value, "a replicated collection holds no null"));
+        } catch (NotEncodableException e) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+        }
+        if (bytes.length > BYTES_MAX) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.TOO_LARGE,
+                    "a " + name + " of " + bytes.length + " bytes: a key or value of a collection may have 1 MiB",
+                    null);
+        }
+        return Bytes.of(bytes);
+    }
+
+    /** Returns null for an object that the collection cannot contain. */
+    @SuppressWarnings("unchecked") // checked against the raw class
+    @Nullable
+    Bytes encodeQuery(@Nullable Object value) {
+        return raw.isInstance(Objects.requireNonNull(value, "a replicated collection holds no null"))
+                ? encode((T) value)
+                : null;
+    }
+
+    T decode(Bytes bytes) {
+        try {
+            return Objects.requireNonNull(codec.decode(bytes.array()));
+        } catch (MalformedValueException e) {
+            throw new ServiceException(
+                    "MUSTER-0831",
+                    ServiceException.Reason.MISUSE,
+                    "a stored " + name + " does not fit its class: " + e.getMessage());
+        }
+    }
+
+    @Nullable
+    T decodeOrNull(@Nullable Bytes bytes) {
+        return bytes == null ? null : decode(bytes);
+    }
+}

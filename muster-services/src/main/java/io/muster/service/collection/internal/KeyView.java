@@ -1,0 +1,45 @@
+package io.muster.service.collection.internal;
+
+import java.util.AbstractSet;
+import java.util.Iterator;
+import java.util.Spliterator;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a map as a set. */
+class KeyView<K> extends AbstractSet<K> {
+    private final MapView<K, ?> map;
+
+    KeyView(MapView<K, ?> map) {
+        this.map = map;
+    }
+
+    @Override
+    public Iterator<K> iterator() {
+        return map.keyIterator();
+    }
+
+    @Override
+    public Spliterator<K> spliterator() {
+        return Pages.unsized(iterator(), Spliterator.DISTINCT);
+    }
+
+    @Override
+    public int size() {
+        return map.size();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object key) {
+        return map.containsKey(key);
+    }
+
+    @Override
+    public boolean remove(@Nullable Object key) {
+        return map.remove(key) != null;
+    }
+
+    @Override
+    public void clear() {
+        map.clear();
+    }
+}

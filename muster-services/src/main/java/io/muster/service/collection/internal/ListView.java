@@ -1,0 +1,221 @@
+package io.muster.service.collection.internal;
+
+import io.muster.service.collection.ReplicatedList;
+import io.muster.service.internal.Bytes;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.ConcurrentModificationException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ReplicatedList}. */
+final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, View<ReplicatedList<E>> {
+    private static final int POSITION_BYTES = 8;
+
+    private final DataAccess access;
+    private final Element<E> elements;
+
+    ListView(DataAccess access, Element<E> elements) {
+        this.access = access;
+        this.elements = elements;
+    }
+
+    @Override
+    public DataAccess access() {
+        return access;
+    }
+
+    @Override
+    public ReplicatedList<E> with(DataAccess other) {
+        return new ListView<>(other, elements);
+    }
+
+    @Override
+    public int size() {
+        return access.size();
+    }
+
+    private int localSize() {
+        return access.table().keys(name()).size();
+    }
+
+    @Override
+    public E get(int index) {
+        return elements.decode(
+                access.read(() -> ListRows.element(access.table(), name(), Objects.checkIndex(index, localSize()))));
+    }
+
+    @Override
+    public E getFirst() {
+        return end(false);
+    }
+
+    @Override
+    public E getLast() {
+        return end(true);
+    }
+
+    private E end(boolean last) {
+        return elements.decode(access.read(() -> {
+            if (localSize() == 0) {
+                throw empty();
+            }
+            return ListRows.element(access.table(), name(), last ? localSize() - 1 : 0);
+        }));
+    }
+
+    private NoSuchElementException empty() {
+        return new NoSuchElementException("the list '" + name() + "' is empty");
+    }
+
+    private DataReply splice(int index, boolean fromEnd, boolean remove, Collection<? extends E> inserted) {
+        List<Bytes> values = inserted.stream().map(elements::encode).toList();
+        access.admit(values.stream()
+                .mapToLong(value -> (long) DataTable.ENTRY_OVERHEAD + POSITION_BYTES + value.size())
+                .sum());
+        return access.write(new DataCommand.Splice(name(), access.type(), index, fromEnd, remove, null, values));
+    }
+
+    private DataReply within(int index, DataReply reply) {
+        if (reply instanceof DataReply.OutOfRange range) {
+            throw new IndexOutOfBoundsException(
+                    "index " + index + " in the list '" + name() + "' of size " + range.size());
+        }
+        return reply;
+    }
+
+    private Optional<E> removed(DataReply reply) {
+        return Optional.ofNullable(elements.decodeOrNull(DataAccess.valueOf(reply)));
+    }
+
+    @Override
+    public boolean add(E element) {
+        return addAll(List.of(element));
+    }
+
+    @Override
+    public void add(int index, E element) {
+        addAll(index, List.of(element));
+    }
+
+    @Override
+    public boolean addAll(Collection<? extends E> added) {
+        splice(0, true, false, added);
+        return !added.isEmpty();
+    }
+
+    @Override
+    public boolean addAll(int index, Collection<? extends E> added) {
+        within(index, splice(index, false, false, added));
+        return !added.isEmpty();
+    }
+
+    @Override
+    public E set(int index, E element) {
+        return removed(within(index, splice(index, false, true, List.of(element))))
+                .orElseThrow();
+    }
+
+    @Override
+    public E remove(int index) {
+        return removed(within(index, splice(index, false, true, List.of()))).orElseThrow();
+    }
+
+    @Override
+    public boolean remove(@Nullable Object element) {
+        Runnable limit = access.contentionLimit();
+        while (true) {
+            try {
+                return super.remove(element);
+            } catch (ConcurrentModificationException moved) {
+                limit.run();
+            }
+        }
+    }
+
+    @Override
+    public Optional<E> pollFirst() {
+        return removed(splice(0, false, true, List.of()));
+    }
+
+    @Override
+    public Optional<E> pollLast() {
+        return removed(splice(0, true, true, List.of()));
+    }
+
+    @Override
+    public E removeFirst() {
+        return pollFirst().orElseThrow(this::empty);
+    }
+
+    @Override
+    public E removeLast() {
+        return pollLast().orElseThrow(this::empty);
+    }
+
+    @Override
+    public void swap(int first, int second) {
+        int extreme = Math.min(first, second) < 0 ? Math.min(first, second) : Math.max(first, second);
+        within(extreme, access.write(new DataCommand.Swap(name(), access.type(), first, second)));
+    }
+
+    @Override
+    public void truncate(int size) {
+        if (size < 0) {
+            throw new IllegalArgumentException("truncating '" + name() + "' to " + size + " elements: use 0 or more");
+        }
+        access.write(new DataCommand.Truncate(name(), access.type(), size));
+    }
+
+    @Override
+    public void clear() {
+        access.clear();
+    }
+
+    @Override
+    public int indexOf(@Nullable Object element) {
+        int index = 0;
+        for (E each : this) {
+            if (each.equals(element)) {
+                return index;
+            }
+            index++;
+        }
+        return -1;
+    }
+
+    @Override
+    public Spliterator<E> spliterator() {
+        return Pages.unsized(iterator(), Spliterator.ORDERED);
+    }
+
+    /** Its removal fails rather than remove another element, if the list has changed before that place. */
+    @Override
+    public Iterator<E> iterator() {
+        AtomicInteger next = new AtomicInteger();
+        return new Pages<Bytes>(last -> access.read(() -> Pages.take(
+                        IntStream.range(next.get(), localSize())
+                                .mapToObj(index -> ListRows.element(access.table(), name(), index)),
+                        Bytes::size)))
+                .decoded(
+                        value -> {
+                            next.incrementAndGet();
+                            return elements.decode(value);
+                        },
+                        value -> {
+                            var removal = new DataCommand.Splice(
+                                    name(), access.type(), next.get() - 1, false, true, value, List.of());
+                            if (!(access.write(removal) instanceof DataReply.Item)) {
+                                throw new ConcurrentModificationException("the element has moved in '" + name() + "'");
+                            }
+                            next.decrementAndGet();
+                        });
+    }
+}

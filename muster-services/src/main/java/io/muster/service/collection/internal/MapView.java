@@ -1,0 +1,264 @@
+package io.muster.service.collection.internal;
+
+import io.muster.service.collection.Change;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.internal.Bytes;
+import java.time.Duration;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ReplicatedMap}. */
+final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, V>, View<ReplicatedMap<K, V>> {
+    private final Slots<V> slots;
+    private final DataAccess access;
+    private final Element<K> keys;
+
+    MapView(Element<K> keys, Slots<V> slots) {
+        this.keys = keys;
+        this.slots = slots;
+        this.access = slots.access();
+    }
+
+    @Override
+    public DataAccess access() {
+        return access;
+    }
+
+    @Override
+    public MapView<K, V> with(DataAccess other) {
+        return new MapView<>(keys, slots.with(other));
+    }
+
+    private static <T> T given(@Nullable T value) {
+        return Objects.requireNonNull(value, "a replicated collection holds no null");
+    }
+
+    @Override
+    public int size() {
+        return access.size();
+    }
+
+    @Override
+    public @Nullable V get(@Nullable Object key) {
+        Bytes bytes = keys.encodeQuery(key);
+        return bytes == null ? null : slots.find(bytes);
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        Bytes bytes = keys.encodeQuery(key);
+        return bytes != null && access.find(bytes) != null;
+    }
+
+    @Override
+    public @Nullable V put(K key, V value) {
+        return slots.exchange(keys.encode(key), DataCommand.Condition.ALWAYS, given(value), 0);
+    }
+
+    @Override
+    public @Nullable V put(K key, V value, Duration ttl) {
+        return slots.exchange(keys.encode(key), DataCommand.Condition.ALWAYS, given(value), DataAccess.millis(ttl));
+    }
+
+    @Override
+    public @Nullable V putIfAbsent(K key, V value) {
+        return slots.exchange(keys.encode(key), DataCommand.Condition.ABSENT, given(value), 0);
+    }
+
+    @Override
+    public @Nullable V putIfAbsent(K key, V value, Duration ttl) {
+        return slots.exchange(keys.encode(key), DataCommand.Condition.ABSENT, given(value), DataAccess.millis(ttl));
+    }
+
+    @Override
+    public void putAll(Map<? extends K, ? extends V> entries) {
+        addAll(entries);
+    }
+
+    /** Puts all entries at once, and returns the number of new keys. */
+    long addAll(Map<? extends K, ? extends V> entries) {
+        List<Bytes> encodedKeys = new ArrayList<>();
+        List<Bytes> encodedValues = new ArrayList<>();
+        entries.forEach((key, value) -> {
+            encodedKeys.add(keys.encode(key));
+            encodedValues.add(slots.values().encode(value));
+        });
+        access.admit((long) DataTable.ENTRY_OVERHEAD * encodedKeys.size()
+                + Stream.concat(encodedKeys.stream(), encodedValues.stream())
+                        .mapToLong(Bytes::size)
+                        .sum());
+        return ((DataReply.Count)
+                        access.write(new DataCommand.PutAll(name(), access.type(), encodedKeys, encodedValues)))
+                .value();
+    }
+
+    @Override
+    public @Nullable V replace(K key, V value) {
+        return slots.exchange(keys.encode(key), DataCommand.Condition.PRESENT, given(value), DataCommand.KEEP_TTL);
+    }
+
+    @Override
+    public boolean replace(K key, V expected, V value) {
+        return slots.compareAndSet(keys.encode(key), given(expected), given(value));
+    }
+
+    @Override
+    public @Nullable V remove(@Nullable Object key) {
+        Bytes bytes = keys.encodeQuery(key);
+        return bytes == null ? null : slots.exchange(bytes, DataCommand.Condition.ALWAYS, null, 0);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // encodeQuery has checked the class
+    public boolean remove(@Nullable Object key, @Nullable Object value) {
+        Bytes bytes = keys.encodeQuery(key);
+        return bytes != null
+                && value != null
+                && slots.values().encodeQuery(value) != null
+                && slots.compareAndSet(bytes, (V) value, null);
+    }
+
+    @Override
+    public void clear() {
+        access.clear();
+    }
+
+    @Override
+    public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+        return slots.compute(keys.encode(key), present -> function.apply(key, present));
+    }
+
+    @Override
+    public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
+        given(function);
+        return slots.compute(keys.encode(key), present -> present == null ? null : function.apply(key, present));
+    }
+
+    @Override
+    public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        given(value);
+        given(function);
+        return slots.compute(keys.encode(key), present -> present == null ? value : function.apply(present, value));
+    }
+
+    @Override
+    public AutoCloseable watch(Consumer<Change<K, V>> watcher) {
+        return Watch.start(slots, keys::decode, watcher);
+    }
+
+    /** Iterates over the entries, each converted by a function. */
+    <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
+        return new Pages<DataReply.Item>(last -> access.read(() -> {
+                    NavigableSet<Bytes> all = access.table().keys(name());
+                    return Pages.take(
+                            Pages.lazily(last == null ? all : all.tailSet(last.key(), false))
+                                    .map(key -> new DataReply.Item(
+                                            key,
+                                            access.table().require(name(), key).value(),
+                                            0)),
+                            item -> item.key().size() + item.value().size());
+                }))
+                .decoded(decode, item -> access.update(item.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
+    }
+
+    Iterator<K> keyIterator() {
+        return iterator(item -> keys.decode(item.key()));
+    }
+
+    @Override
+    public Set<K> keySet() {
+        return new KeyView<>(this);
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<V> iterator() {
+                return MapView.this.iterator(item -> slots.values().decode(item.value()));
+            }
+
+            @Override
+            public Spliterator<V> spliterator() {
+                return Pages.unsized(iterator(), 0);
+            }
+
+            @Override
+            public int size() {
+                return access.size();
+            }
+
+            @Override
+            public void clear() {
+                access.clear();
+            }
+        };
+    }
+
+    @Override
+    public Set<Entry<K, V>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<Entry<K, V>> iterator() {
+                return MapView.this.iterator(
+                        item -> entry(keys.decode(item.key()), slots.values().decode(item.value())));
+            }
+
+            @Override
+            public Spliterator<Entry<K, V>> spliterator() {
+                return Pages.unsized(iterator(), Spliterator.DISTINCT);
+            }
+
+            @Override
+            public boolean contains(@Nullable Object other) {
+                return other instanceof Entry<?, ?> entry
+                        && entry.getKey() != null
+                        && entry.getValue() != null
+                        && entry.getValue().equals(get(entry.getKey()));
+            }
+
+            @Override
+            public boolean remove(@Nullable Object other) {
+                return other instanceof Entry<?, ?> entry
+                        && entry.getKey() != null
+                        && MapView.this.remove(entry.getKey(), entry.getValue());
+            }
+
+            @Override
+            public int size() {
+                return access.size();
+            }
+
+            @Override
+            public void clear() {
+                access.clear();
+            }
+        };
+    }
+
+    @SuppressWarnings("serial") // a view of a running node is not serializable
+    private Entry<K, V> entry(K key, V value) {
+        return new SimpleEntry<>(key, value) {
+            @Override
+            public V setValue(V next) {
+                slots.exchange(keys.encode(key), DataCommand.Condition.ALWAYS, given(next), DataCommand.KEEP_TTL);
+                return super.setValue(next);
+            }
+        };
+    }
+}

@@ -1,0 +1,135 @@
+package io.muster.service.collection.internal;
+
+import io.muster.service.collection.ReplicatedPriorityQueue;
+import io.muster.service.internal.Bytes;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ReplicatedPriorityQueue}. */
+record QueueView<K, V>(DataAccess access, Element<K> keys, Element<V> values)
+        implements ReplicatedPriorityQueue<K, V>, View<ReplicatedPriorityQueue<K, V>> {
+
+    private record Stored(Bytes key, DataTable.Row row) {}
+
+    @Override
+    public ReplicatedPriorityQueue<K, V> with(DataAccess other) {
+        return new QueueView<>(other, keys, values);
+    }
+
+    private Optional<Item<K, V>> item(DataReply reply) {
+        return reply instanceof DataReply.Item item
+                ? Optional.of(new Item<>(keys.decode(item.key()), values.decode(item.value()), item.priority()))
+                : Optional.empty();
+    }
+
+    @Override
+    public void put(K key, V value, long priority) {
+        put(key, value, priority, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<Item<K, V>> put(K key, V value, long priority, int capacity) {
+        if (capacity < 1) {
+            throw new IllegalArgumentException("a capacity of " + capacity + " for '" + name() + "': use 1 or more");
+        }
+        Bytes encodedKey = keys.encode(key);
+        Bytes encodedValue = values.encode(value);
+        access.admit(encodedKey, encodedValue);
+        return item(access.write(
+                new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)));
+    }
+
+    @Override
+    public boolean updatePriority(K key, long priority) {
+        var offer = new DataCommand.Offer(name(), access.type(), keys.encode(key), null, priority, Integer.MAX_VALUE);
+        return !(access.write(offer) instanceof DataReply.Unchanged);
+    }
+
+    @Override
+    public Optional<Item<K, V>> find(K key) {
+        Bytes bytes = keys.encode(key);
+        return item(access.read(() -> DataState.displaced(bytes, access.table().find(name(), bytes))));
+    }
+
+    @Override
+    public Optional<Item<K, V>> remove(K key) {
+        return access.update(keys.encode(key), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0)
+                        instanceof DataReply.Item item
+                ? Optional.of(new Item<>(key, values.decode(item.value()), item.priority()))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Item<K, V>> peekMin() {
+        return peek(false);
+    }
+
+    @Override
+    public Optional<Item<K, V>> peekMax() {
+        return peek(true);
+    }
+
+    private Optional<Item<K, V>> peek(boolean highest) {
+        return item(access.read(() -> {
+            Bytes key = DataState.end(access.table(), name(), highest);
+            return key == null
+                    ? new DataReply.Done()
+                    : DataState.displaced(key, access.table().find(name(), key));
+        }));
+    }
+
+    @Override
+    public Optional<Item<K, V>> pollMin() {
+        return item(access.write(new DataCommand.Poll(name(), access.type(), false)));
+    }
+
+    @Override
+    public Optional<Item<K, V>> pollMax() {
+        return item(access.write(new DataCommand.Poll(name(), access.type(), true)));
+    }
+
+    @Override
+    public int removeRange(long lowest, long highest) {
+        DataReply reply = access.write(new DataCommand.RemoveRange(name(), access.type(), lowest, highest));
+        return Math.toIntExact(((DataReply.Count) reply).value());
+    }
+
+    @Override
+    public int size() {
+        return access.size();
+    }
+
+    @Override
+    public void clear() {
+        access.clear();
+    }
+
+    @Override
+    public Iterator<Item<K, V>> iterator() {
+        return new Pages<Stored>(last -> access.read(() -> pageAfter(last)))
+                .decoded(
+                        stored -> item(DataState.displaced(stored.key(), stored.row()))
+                                .orElseThrow(),
+                        stored -> remove(keys.decode(stored.key())));
+    }
+
+    private List<Stored> pageAfter(@Nullable Stored last) {
+        NavigableMap<DataTable.Rank, Bytes> ranks = access.table().ranks(name());
+        if (last != null) {
+            ranks = ranks.tailMap(
+                    new DataTable.Rank(last.row().priority(), last.row().arrival()), false);
+        }
+        return Pages.take(
+                Pages.lazily(ranks.values())
+                        .map(key -> new Stored(key, access.table().require(name(), key))),
+                stored -> stored.key().size() + stored.row().value().size());
+    }
+
+    @Override
+    public String toString() {
+        return access.type() + " " + name();
+    }
+}

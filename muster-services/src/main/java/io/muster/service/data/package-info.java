@@ -1,9 +1,0 @@
-/**
- * The state of the group {@code muster-data}, and the collections that are views of it.
- *
- * <p>This package is internal: it may change in any release.
- */
-@NullMarked
-package io.muster.service.data;
-
-import org.jspecify.annotations.NullMarked;

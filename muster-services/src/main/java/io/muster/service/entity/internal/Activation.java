@@ -1,0 +1,145 @@
+package io.muster.service.entity.internal;
+
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.OnIdle;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One entity in memory: its objects and its mailbox. The worker's lock guards the package-private fields. */
+final class Activation {
+    final ArrayDeque<Job> mailbox = new ArrayDeque<>();
+    final Set<String> delivering = new HashSet<>();
+    int threads;
+    int bestEffortRunning;
+    int openStreams;
+    boolean evicting;
+    boolean mailboxFirst;
+    long usedAt;
+
+    private final Address address;
+    private final EntityModel model;
+    private final AtomicReferenceArray<@Nullable Object> objects;
+
+    /** Something to do in the entity's turn. */
+    interface Job {
+        void run() throws InterruptedException;
+
+        /** Tells the caller, if any, that the job will not run. */
+        default void refuse() {}
+    }
+
+    Activation(Address address, EntityModel model) {
+        this.address = address;
+        this.model = model;
+        this.objects = new AtomicReferenceArray<>(model.type().components().size());
+    }
+
+    Address address() {
+        return address;
+    }
+
+    EntityModel model() {
+        return model;
+    }
+
+    EntityType<?> type() {
+        return model.type();
+    }
+
+    boolean idle() {
+        return threads == 0 && mailbox.isEmpty() && openStreams == 0;
+    }
+
+    @Nullable
+    Object invoke(RpcMethod method, Bytes arguments) throws Exception {
+        return invoke(
+                method.method(), object(method.component()), method.arguments().decode(arguments.array()));
+    }
+
+    private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments)
+            throws Exception {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            // The simulator's crash is an Error that must pass; any other counts as a failure of the call.
+            if (e.getCause() instanceof Error error
+                    && error.getClass().getName().startsWith("io.muster.testing.")) {
+                throw error;
+            }
+            throw e.getCause() instanceof Exception failure ? failure : e;
+        }
+    }
+
+    /** A factory may wait, so no lock is held; of two objects that concurrent calls create, one is disposed. */
+    private Object object(int component) {
+        Object known = objects.get(component);
+        if (known != null) {
+            return known;
+        }
+        Object made = Objects.requireNonNull(
+                type().components().get(component).factory().apply(CurrentEntity.CONTEXT),
+                "the factory of an entity returned null");
+        Object other = objects.compareAndExchange(component, null, made);
+        if (other != null) {
+            dispose(made);
+        }
+        return other == null ? made : other;
+    }
+
+    /** Runs the {@link OnIdle} method of each object, and returns whether none objects to the removal. */
+    boolean mayGo() throws Exception {
+        boolean may = true;
+        for (int i = 0; i < objects.length(); i++) {
+            Object object = objects.get(i);
+            Method hook = object == null
+                    ? null
+                    : IdleHooks.INSTANCE.get(object.getClass()).orElse(null);
+            if (object != null && hook != null) {
+                may &= !Objects.equals(invoke(hook, object, new Object[0]), false);
+            }
+        }
+        return may;
+    }
+
+    /** Ends the objects; the next call creates new ones. */
+    void reset() {
+        for (int i = 0; i < objects.length(); i++) {
+            Object object = objects.getAndSet(i, null);
+            if (object != null) {
+                dispose(object);
+            }
+        }
+    }
+
+    private void dispose(Object object) {
+        try {
+            type().container().dispose(object);
+        } catch (Exception e) {
+            Driver.LOG.log(Level.WARNING, address + " failed while it was closed", e);
+        }
+    }
+
+    private static final class IdleHooks extends ClassValue<Optional<Method>> {
+        static final IdleHooks INSTANCE = new IdleHooks();
+
+        @Override
+        protected Optional<Method> computeValue(Class<?> type) {
+            return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                    .flatMap(owner -> Stream.of(owner.getDeclaredMethods()))
+                    .filter(method -> method.isAnnotationPresent(OnIdle.class) && method.trySetAccessible())
+                    .findFirst();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.muster.service.entity.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.MusterConfig;
+import io.muster.codec.TypeCodec;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.sharding.internal.ShardLeader;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationTargetException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** One delivery of a persisted call, up to the entry that records its outcome. */
+final class Delivery implements Activation.Job {
+    /** The start of the keys of entities in {@code muster_effect}. */
+    static final String SQL_PREFIX = "e/";
+
+    private static final double BACKOFF_FIRST_MILLIS = 500;
+    private static final double BACKOFF_FACTOR = 1.5;
+    private static final long BACKOFF_MAX_MILLIS = 10_000;
+
+    private final EntityWorker worker;
+    private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
+    private final Activation entity;
+    private final Inboxes.Message message;
+    private final RpcMethod method;
+
+    Delivery(EntityWorker worker, Activation entity, Inboxes.Message message, RpcMethod method) {
+        this.worker = worker;
+        this.leader = worker.leader();
+        this.entity = entity;
+        this.message = message;
+        this.method = method;
+    }
+
+    String messageId() {
+        return message.id();
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        Optional<ShardLeader.Permit> admitted =
+                message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
+        if (admitted.isEmpty()) {
+            record(new InboxCommand.Failed(
+                    message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended", -1));
+            return;
+        }
+        InboxCommand outcome;
+        try {
+            outcome = method.rpc().sql() ? withSql() : plain();
+        } finally {
+            admitted.get().close();
+        }
+        try {
+            record(outcome);
+        } catch (CommandRejectedException tooLarge) {
+            record(failed(tooLarge));
+        }
+    }
+
+    private void record(InboxCommand outcome) throws InterruptedException {
+        leader.write(outcome);
+        String result = "done";
+        if (outcome instanceof InboxCommand.Failed failed) {
+            result = failed.backoff() < 0 ? "dead" : "failed";
+            if (failed.backoff() < 0) {
+                Driver.LOG.log(Level.ERROR, "MUSTER-0855 " + this + " is a dead letter after " + failed.failure());
+            }
+        }
+        worker.count(entity, result);
+    }
+
+    private Turn newTurn() throws InterruptedException {
+        if (!leader.active()) {
+            throw new InterruptedException();
+        }
+        return new Turn(worker, entity, message, message.call().callers());
+    }
+
+    private InboxCommand.Done invoke(Turn turn) throws Exception {
+        return turn.done(
+                method.encodeResult(entity.invoke(method, message.call().arguments())));
+    }
+
+    private InboxCommand plain() throws InterruptedException {
+        Turn turn = newTurn();
+        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> invoke(turn));
+        return ending.failure() == null ? Objects.requireNonNull(ending.value()) : threw(ending.failure());
+    }
+
+    private InboxCommand withSql() throws InterruptedException {
+        TypeCodec<InboxCommand> codec = Inboxes.PART.commands();
+        SqlSteps.Step step = new SqlSteps.Step(
+                leader.shard().name(),
+                leader.token(),
+                SQL_PREFIX + message.id(),
+                MusterConfig.duration(method.rpc().sqlTimeout()));
+        while (true) {
+            Turn turn = newTurn();
+            SqlSteps.Result result = worker.sql().run(step, connection -> {
+                turn.lend(connection);
+                return Bytes.of(codec.encode(turn.run(() -> invoke(turn))));
+            });
+            if (result instanceof SqlSteps.Committed committed) {
+                return Objects.requireNonNull(codec.decode(committed.result().array()));
+            }
+            if (result instanceof SqlSteps.Failed failed) {
+                return threw(failed.cause());
+            }
+            worker.count(entity, "stalled");
+            leader.node().host().sleep(Driver.IDLE);
+        }
+    }
+
+    private InboxCommand threw(Throwable thrown) throws InterruptedException {
+        if (!leader.active()) {
+            throw new InterruptedException();
+        }
+        return method.declares(thrown)
+                ? new InboxCommand.Done(message.id(), Replies.Kind.THREW, method.encodeFailure(thrown), null, List.of())
+                : failed(
+                        thrown instanceof InvocationTargetException && thrown.getCause() != null
+                                ? thrown.getCause()
+                                : thrown);
+    }
+
+    private InboxCommand failed(Throwable thrown) {
+        int delivery = message.failures() + 1;
+        Driver.LOG.log(
+                delivery == 1 ? Level.WARNING : Level.DEBUG,
+                "MUSTER-0860 delivery " + delivery + " of " + this + " failed",
+                thrown);
+        if (entity.type().concurrency() == 1) {
+            // The failure may have left the fields half changed.
+            entity.reset();
+        }
+        long backoff = (long)
+                Math.min(BACKOFF_MAX_MILLIS, BACKOFF_FIRST_MILLIS * Math.pow(BACKOFF_FACTOR, message.failures()));
+        return new InboxCommand.Failed(
+                message.id(),
+                Names.shown(thrown.toString(), 500),
+                delivery >= entity.type().maxDeliveries() ? -1 : backoff);
+    }
+
+    @Override
+    public String toString() {
+        return "message " + message.id() + " (" + method.name() + " of " + entity.address() + ")";
+    }
+}

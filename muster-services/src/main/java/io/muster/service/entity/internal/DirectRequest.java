@@ -1,0 +1,23 @@
+package io.muster.service.entity.internal;
+
+import io.muster.codec.TypeCodec;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.sharding.internal.ShardId;
+
+/** A best-effort request to the leader of a shard, outside the log. */
+sealed interface DirectRequest {
+    /** The topic of these requests. */
+    String TOPIC = "muster.entities";
+
+    /** The codec of requests. */
+    TypeCodec<DirectRequest> CODEC = ServiceCodecs.of(DirectRequest.class);
+
+    ShardId shard();
+
+    /** Runs a method, unless it has waited longer than its caller does. A tell is answered at once. */
+    record Invoke(ShardId shard, InboxCommand.Call call, boolean tell, long millis) implements DirectRequest {}
+
+    /** Asks for the next page of a stream that was opened under a token, or closes it. */
+    record Pull(ShardId shard, long token, long stream, boolean close) implements DirectRequest {}
+}

@@ -1,0 +1,30 @@
+package io.muster.service.entity.internal;
+
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceCodecs;
+import java.util.List;
+
+/** The response to a {@link DirectRequest}. */
+sealed interface DirectResponse {
+    /** The codec of responses. */
+    TypeCodec<DirectResponse> CODEC = ServiceCodecs.of(DirectResponse.class);
+
+    record Returned(Bytes value) implements DirectResponse {}
+
+    record Threw(Bytes failure) implements DirectResponse {}
+
+    /** Elements of a stream, whose number is 0 after the last page. */
+    record Page(long token, long stream, List<Bytes> elements) implements DirectResponse {}
+
+    /** Nothing has run, and the request may be sent again. */
+    record Refused(String reason) implements DirectResponse {}
+
+    record MailboxFull() implements DirectResponse {}
+
+    /** The leader lacks the type or the method. */
+    record NotKnown() implements DirectResponse {}
+
+    /** The shard moved while the method ran. */
+    record Interrupted() implements DirectResponse {}
+}

@@ -1,0 +1,170 @@
+package io.muster.service.entity.internal;
+
+import io.muster.MusterConfig;
+import io.muster.codec.Codecs;
+import io.muster.codec.NotEncodableException;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.Rpc;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An entity type with its checked methods. */
+public final class EntityModel {
+    private final EntityType<?> type;
+    private final Map<String, RpcMethod> byName = new TreeMap<>();
+    private final Map<Method, RpcMethod> byMethod = new HashMap<>();
+
+    /** Receives the mistakes in a type. */
+    public interface Problems {
+        /** Reports a mistake with its problem code, its place and its remedy. */
+        void error(int code, String where, String what);
+    }
+
+    /** Checks a type. The model is usable only if no problem was reported. */
+    public EntityModel(EntityType<?> type, Codecs codecs, Problems problems) {
+        this.type = type;
+        List<EntityType.Component> components = type.components();
+        for (int component = 0; component < components.size(); component++) {
+            for (Class<?> api : components.get(component).interfaces()) {
+                if (!api.isInterface() || api.isSealed() || !isApi(api)) {
+                    problems.error(
+                            1641,
+                            api.getSimpleName(),
+                            "cannot be called as an entity. Use an interface that has @Rpc methods and is not sealed");
+                    continue;
+                }
+                for (Method method : methods(api)) {
+                    add(method, component, codecs, problems);
+                }
+            }
+        }
+    }
+
+    /** Returns whether an interface has {@link Rpc} methods. */
+    public static boolean isApi(Class<?> api) {
+        return Stream.of(api.getMethods()).anyMatch(method -> method.isAnnotationPresent(Rpc.class));
+    }
+
+    private static List<Method> methods(Class<?> api) {
+        return Stream.concat(Stream.of(api.getMethods()), Stream.of(api.getDeclaredMethods()))
+                .filter(method -> !method.isSynthetic())
+                .distinct()
+                .sorted(Comparator.comparing(Method::toString))
+                .toList();
+    }
+
+    private void add(Method method, int component, Codecs codecs, Problems problems) {
+        String where = method.getDeclaringClass().getSimpleName() + "." + method.getName();
+        Rpc rpc = method.getAnnotation(Rpc.class);
+        if (rpc == null) {
+            if (Modifier.isAbstract(method.getModifiers())) {
+                problems.error(
+                        1642,
+                        where,
+                        "is in the interface of an entity but cannot be called. Add @Rpc, or move it to the class");
+            }
+            return;
+        }
+        String name = rpc.name().isEmpty() ? method.getName() : rpc.name();
+        RpcMethod other = byName.get(name);
+        if (other != null && (!other.method().equals(method) || other.component() != component)) {
+            problems.error(
+                    1643,
+                    where,
+                    "has the name '" + name + "' of another method of '" + type.name()
+                            + "'. Set @Rpc(name), or implement its interface once");
+        }
+        String misuse = misuse(method, rpc);
+        if (misuse != null) {
+            problems.error(1644, where, misuse);
+            return;
+        }
+        try {
+            Type result = method.getReturnType() == Stream.class
+                            && method.getGenericReturnType() instanceof ParameterizedType stream
+                    ? stream.getActualTypeArguments()[0]
+                    : method.getGenericReturnType();
+            String[] names =
+                    Stream.of(method.getParameters()).map(Parameter::getName).toArray(String[]::new);
+            RpcMethod checked = new RpcMethod(
+                    name,
+                    method,
+                    rpc,
+                    component,
+                    codecs.arguments(method.getGenericParameterTypes(), names, where),
+                    result == void.class ? null : codecs.of(result, where + ": result"),
+                    codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where));
+            method.setAccessible(true);
+            byName.put(name, checked);
+            byMethod.put(method, checked);
+        } catch (NotEncodableException e) {
+            problems.error(1645, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static @Nullable String misuse(Method method, Rpc rpc) {
+        if (Modifier.isStatic(method.getModifiers()) || Modifier.isPrivate(method.getModifiers())) {
+            return "has @Rpc but is static or private. Remove the modifier or the annotation";
+        }
+        if (Future.class.isAssignableFrom(method.getReturnType())
+                || CompletionStage.class.isAssignableFrom(method.getReturnType())) {
+            return "is asynchronous. Return the value itself, and use tell for calls that do not wait";
+        }
+        if (rpc.persisted() && method.getReturnType() == Stream.class) {
+            return "is persisted and returns a stream. Return a List, or remove persisted = true";
+        }
+        if (rpc.sql() && !rpc.persisted()) {
+            return "has sql = true but is not stored. Add persisted = true";
+        }
+        try {
+            return MusterConfig.duration(rpc.sqlTimeout()).isPositive()
+                    ? null
+                    : "has no time to run. Set a positive sqlTimeout";
+        } catch (IllegalArgumentException e) {
+            return "sqlTimeout: " + e.getMessage();
+        }
+    }
+
+    EntityType<?> type() {
+        return type;
+    }
+
+    @Nullable
+    RpcMethod method(String name) {
+        return byName.get(name);
+    }
+
+    @Nullable
+    RpcMethod method(Method method) {
+        return byMethod.get(method);
+    }
+
+    /** Returns whether the type has an interface, directly or as the superinterface of one. */
+    public boolean offers(Class<?> api) {
+        return api.isInterface()
+                && isApi(api)
+                && type.components().stream()
+                        .flatMap(component -> component.interfaces().stream())
+                        .anyMatch(api::isAssignableFrom);
+    }
+
+    /** Returns the methods with {@code sql = true}. */
+    public List<Method> sqlMethods() {
+        return byName.values().stream()
+                .filter(each -> each.rpc().sql())
+                .map(RpcMethod::method)
+                .toList();
+    }
+}

@@ -1,0 +1,96 @@
+package io.muster.service.entity.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardModule;
+import io.muster.spi.CommandHandler;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles the entities of one node on its shards. */
+public final class EntityModule implements ServiceModule {
+    private final ShardModule shards;
+    private final SqlSteps sql;
+    private final Map<ShardId, EntityWorker> workers = new ConcurrentHashMap<>();
+    private volatile @Nullable EntityService service;
+
+    /** Creates the module. The shards must declare {@link Inboxes#PART}, and start first. */
+    public EntityModule(ShardModule shards, SqlSteps sql) {
+        this.shards = shards;
+        this.sql = sql;
+    }
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of();
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        PartClient<Inboxes, InboxCommand, Inboxes.Receipt> client = shards.client(Inboxes.PART);
+        client.serve(InboxQueries.MESSAGES);
+        client.serve(InboxQueries.ENDING);
+        EntityRegistry registry = new EntityRegistry();
+        service = new EntityService(client, registry);
+        shards.lead(Inboxes.PART, leader -> {
+            EntityWorker worker = new EntityWorker(leader, registry, sql);
+            workers.put(leader.shard(), worker);
+            leader.onEnd(() -> node.host().start("muster-entity", () -> {
+                workers.remove(leader.shard(), worker);
+                worker.end();
+            }));
+            return worker;
+        });
+        node.requests().serve(DirectRequest.TOPIC, body -> serve(node.host(), body));
+        node.telemetry().gauge("muster_entities_active", registry.instances()::get);
+        for (StoredMessage.State state : StoredMessage.State.values()) {
+            node.telemetry()
+                    .gauge(
+                            "muster_entity_messages{state=\"" + state.name().toLowerCase(Locale.ROOT) + "\"}",
+                            () -> client.layout().all().stream()
+                                    .mapToLong(shard -> client.peek(shard, inboxes -> inboxes.count(state)))
+                                    .sum());
+        }
+    }
+
+    private CompletableFuture<byte[]> serve(Host host, byte[] body) {
+        DirectRequest request = Objects.requireNonNull(DirectRequest.CODEC.decode(body));
+        CompletableFuture<DirectResponse> response = new CompletableFuture<>();
+        EntityWorker worker = workers.get(request.shard());
+        if (worker == null) {
+            response.complete(DirectCalls.MOVED);
+        } else {
+            host.start("muster-entity-call", () -> {
+                try {
+                    worker.direct().serve(request, response);
+                } catch (MusterException e) {
+                    response.complete(
+                            new DirectResponse.Refused("its leader cannot reach a quorum (" + e.code() + ")"));
+                }
+            });
+        }
+        return response.thenApply(DirectResponse.CODEC::encode);
+    }
+
+    /** Returns the entities of the started node. */
+    public ClusterEntities entities() {
+        return Objects.requireNonNull(service, "the entities have not started");
+    }
+
+    /** The shards have already ended the workers. */
+    @Override
+    public void stop() {}
+}

@@ -1,0 +1,64 @@
+package io.muster.service.entity.internal;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.ServiceException;
+import io.muster.codec.Codecs;
+import io.muster.codec.TypeCodec;
+import io.muster.service.entity.EntityType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The entity types of one node, with what all its shards share. This class is thread-safe. */
+final class EntityRegistry {
+    private final Map<String, EntityModel> models = new ConcurrentHashMap<>();
+    private final Map<Class<?>, TypeCodec<Object>> stateCodecs = new ConcurrentHashMap<>();
+    private final AtomicInteger instances = new AtomicInteger();
+    private final Codecs codecs = new Codecs();
+
+    synchronized void register(EntityType<?> type) {
+        List<String> problems = new ArrayList<>();
+        EntityModel model = new EntityModel(
+                type, codecs, (code, where, what) -> problems.add("MUSTER-" + code + " " + where + ": " + what));
+        if (models.containsKey(type.name())) {
+            problems.add("MUSTER-1640 " + type.name() + ": is already registered on this node. Use another name");
+        }
+        if (!problems.isEmpty()) {
+            throw new DeploymentRejectedException(problems);
+        }
+        models.put(type.name(), model);
+    }
+
+    @Nullable
+    EntityModel find(String type) {
+        return models.get(type);
+    }
+
+    List<EntityModel> offering(Class<?> api) {
+        return models.values().stream().filter(model -> model.offers(api)).toList();
+    }
+
+    /** Returns the number of entities that are in memory on this node. */
+    AtomicInteger instances() {
+        return instances;
+    }
+
+    TypeCodec<Object> stateCodec(Class<?> type) {
+        TypeCodec<Object> known = stateCodecs.get(type);
+        return known != null ? known : newStateCodec(type);
+    }
+
+    private synchronized TypeCodec<Object> newStateCodec(Class<?> type) {
+        return stateCodecs.computeIfAbsent(type, absent -> codecs.of(type, "the state " + type.getSimpleName()));
+    }
+
+    static ServiceException unknown(String node, String what) {
+        return new ServiceException(
+                "MUSTER-0856",
+                ServiceException.Reason.MISUSE,
+                "node '" + node + "' does not know " + what + ": deploy it on all nodes");
+    }
+}

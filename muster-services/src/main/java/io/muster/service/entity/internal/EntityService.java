@@ -1,0 +1,205 @@
+package io.muster.service.entity.internal;
+
+import io.muster.Consistency;
+import io.muster.ServiceException;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.EntityRef;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.entity.internal.inbox.MessageIds;
+import io.muster.service.internal.Names;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ClusterEntities} on one node. */
+final class EntityService implements ClusterEntities {
+    private static final int PAGE_MAX = 1000;
+
+    private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
+    private final EntityRegistry registry;
+    private final DirectClient direct;
+    private final StoredClient stored;
+
+    EntityService(PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards, EntityRegistry registry) {
+        this.shards = shards;
+        this.registry = registry;
+        this.direct = new DirectClient(shards);
+        this.stored = new StoredClient(shards);
+    }
+
+    PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards() {
+        return shards;
+    }
+
+    DirectClient direct() {
+        return direct;
+    }
+
+    StoredClient stored() {
+        return stored;
+    }
+
+    ShardId locate(EntityModel model, String id) {
+        return shards.layout().locate(model.type().shardGroup(), model.type().name(), id);
+    }
+
+    void checkOffers(EntityModel model, Class<?> api) {
+        if (!model.offers(api)) {
+            throw EntityRegistry.unknown(
+                    shards.node().id(),
+                    api.getName() + " as an interface of '" + model.type().name() + "'");
+        }
+    }
+
+    @Override
+    public <T> Entities<T> register(EntityType<T> type) {
+        // This refuses an unknown shard group.
+        shards.layout().count(type.shardGroup());
+        registry.register(type);
+        return of(type.name(), type.api());
+    }
+
+    @Override
+    public <T> Entities<T> of(String name, Class<T> api) {
+        EntityModel model = registry.find(name);
+        if (model == null) {
+            throw EntityRegistry.unknown(shards.node().id(), "the entity type '" + Names.shown(name, 100) + "'");
+        }
+        checkOffers(model, api);
+        return new OfType<>(model, api);
+    }
+
+    @Override
+    public <T> Entities<T> of(Class<T> api) {
+        List<EntityModel> offering = registry.offering(api);
+        if (offering.size() != 1) {
+            throw new ServiceException(
+                    "MUSTER-0856",
+                    ServiceException.Reason.MISUSE,
+                    offering.size() + " entity types implement " + api.getName()
+                            + ": register exactly one, or name the type");
+        }
+        return new OfType<>(offering.getFirst(), api);
+    }
+
+    @Override
+    public List<StoredMessage> messages(StoredMessage.State state, String after, int limit) {
+        if (limit < 1 || limit > PAGE_MAX) {
+            throw new IllegalArgumentException("a page of " + limit + " messages: use 1 to " + PAGE_MAX);
+        }
+        ShardId from = after.isEmpty()
+                ? null
+                : MessageIds.shard(after)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "'" + Names.shown(after, 60) + "' is not a message id: use the last one of a page"));
+        List<StoredMessage> page = new ArrayList<>();
+        for (ShardId shard : shards.layout().all()) {
+            if (page.size() < limit && (from == null || shard.compareTo(from) >= 0)) {
+                page.addAll(list(shard, state, shard.equals(from) ? after : "", null, limit - page.size()));
+            }
+        }
+        return page;
+    }
+
+    private List<StoredMessage> list(
+            ShardId shard, StoredMessage.State state, String after, @Nullable Address to, int limit) {
+        InboxQueries.Page page = new InboxQueries.Page(state, after, to, limit);
+        return Objects.requireNonNull(shards.read(shard, Consistency.LINEARIZABLE, InboxQueries.MESSAGES, page))
+                .messages()
+                .stream()
+                .map(message -> new StoredMessage(
+                        message.id(),
+                        message.call().to().type(),
+                        message.call().to().id(),
+                        message.call().method(),
+                        Base64.getEncoder()
+                                .encodeToString(message.call().arguments().array()),
+                        message.state(),
+                        Instant.ofEpochMilli(message.since()),
+                        message.failures(),
+                        message.failure()))
+                .toList();
+    }
+
+    @Override
+    public boolean requeue(String messageId) {
+        return change(messageId, new InboxCommand.Requeue(messageId));
+    }
+
+    @Override
+    public boolean drop(String messageId) {
+        return change(messageId, new InboxCommand.Drop(messageId, null));
+    }
+
+    @Override
+    public boolean drop(String messageId, StoredMessage.State state) {
+        return change(messageId, new InboxCommand.Drop(messageId, state));
+    }
+
+    private boolean change(String messageId, InboxCommand command) {
+        return MessageIds.shard(messageId)
+                .filter(shards.layout().all()::contains)
+                .map(shard -> shards.call(shard, command, shards.options()).position() != 0)
+                .orElse(false);
+    }
+
+    private final class OfType<T> implements Entities<T> {
+        private final EntityModel model;
+        private final Class<T> api;
+
+        OfType(EntityModel model, Class<T> api) {
+            this.model = model;
+            this.api = api;
+        }
+
+        private Address address(String id) {
+            return new Address(
+                    model.type().name(),
+                    Names.check("member of '" + model.type().name() + "'", id));
+        }
+
+        @Override
+        public EntityRef<T> ref(String id) {
+            return new Reference<>(
+                    EntityService.this,
+                    model,
+                    api,
+                    address(id),
+                    new Reference.Options(null, 0, 0, shards.options().timeout()));
+        }
+
+        @Override
+        public boolean cancel(String messageId) {
+            return change(messageId, new InboxCommand.Drop(messageId, StoredMessage.State.DELAYED));
+        }
+
+        @Override
+        public List<StoredMessage> deadLetters(String id) {
+            Address address = address(id);
+            return list(locate(model, id), StoredMessage.State.DEAD, "", address, PAGE_MAX);
+        }
+
+        @Override
+        public List<@Nullable Object> arguments(StoredMessage message) {
+            RpcMethod method = message.type().equals(model.type().name()) ? model.method(message.method()) : null;
+            if (method == null) {
+                throw EntityRegistry.unknown(
+                        shards.node().id(),
+                        "the method '" + message.method() + "' of '"
+                                + model.type().name() + "'");
+            }
+            return Arrays.asList(method.arguments().decode(Base64.getDecoder().decode(message.arguments())));
+        }
+    }
+}

@@ -1,0 +1,332 @@
+package io.muster.service.entity.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.sharding.internal.PartWorker;
+import io.muster.service.sharding.internal.ShardLeader;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the entities of one shard while this node leads it. An entity has threads only while it has work. */
+final class EntityWorker implements PartWorker {
+    private static final int INSTANCES_MAX = 10_000;
+
+    /** From here on each new instance evicts an idle one, which takes a moment. */
+    private static final int CROWDED = 9_000;
+
+    private static final int UNKNOWN_NAMES_MAX = 100;
+
+    private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
+    private final EntityRegistry registry;
+    private final SqlSteps sql;
+    private final Host host;
+    private final DirectCalls direct;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** In the order of their last use. */
+    private final LinkedHashMap<Address, Activation> entities = new LinkedHashMap<>();
+
+    private final Set<String> unknown = new HashSet<>();
+    private boolean ended;
+
+    EntityWorker(ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader, EntityRegistry registry, SqlSteps sql) {
+        this.leader = leader;
+        this.registry = registry;
+        this.sql = sql;
+        this.host = leader.node().host();
+        this.direct = new DirectCalls(this);
+    }
+
+    ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader() {
+        return leader;
+    }
+
+    EntityRegistry registry() {
+        return registry;
+    }
+
+    SqlSteps sql() {
+        return sql;
+    }
+
+    DirectCalls direct() {
+        return direct;
+    }
+
+    void count(Activation entity, String outcome) {
+        leader.node()
+                .telemetry()
+                .counter("muster_entity_calls_total{type=\"" + entity.type().name() + "\",outcome=\"" + outcome + "\"}")
+                .increment();
+    }
+
+    /** Runs code, which must not wait, under the lock of the mailboxes. */
+    <T extends @Nullable Object> T locked(Supplier<T> code) {
+        lock.lock();
+        try {
+            return code.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void change(Runnable code) {
+        locked(() -> {
+            code.run();
+            return true;
+        });
+    }
+
+    @Override
+    public void notice(Object notice) {
+        Address address = (Address) notice;
+        EntityModel model = registry.find(address.type());
+        change(() -> {
+            if (model == null) {
+                warnOnce("the entity type '" + address.type() + "'");
+                return;
+            }
+            // A notice may be older than the delivery of its message.
+            boolean wanted = entities.containsKey(address)
+                    || leader.read(inboxes ->
+                            inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
+            Activation entity = wanted ? activate(address, model) : null;
+            if (entity != null) {
+                dispatch(entity);
+            }
+        });
+    }
+
+    private void warnOnce(String what) {
+        if (unknown.size() < UNKNOWN_NAMES_MAX && unknown.add(what)) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0856 messages in " + leader.shard().name() + " wait for a leader that knows " + what);
+        }
+    }
+
+    @Override
+    public void scan() {
+        leader.read(Inboxes::addresses).forEach(this::notice);
+        direct.closeIdleStreams();
+        change(() -> {
+            long now = host.nanoTime();
+            boolean crowded = registry.instances().get() >= CROWDED;
+            int pressed = crowded ? entities.size() / 10 + 1 : 0;
+            for (Activation entity : List.copyOf(entities.values())) {
+                if (entity.idle()
+                        && (pressed-- > 0
+                                || Duration.ofNanos(now - entity.usedAt)
+                                                .compareTo(entity.type().maxIdle())
+                                        >= 0)) {
+                    evict(entity);
+                }
+            }
+        });
+        int prefix = Delivery.SQL_PREFIX.length();
+        sql.sweep(
+                leader.shard().name(),
+                Delivery.SQL_PREFIX,
+                key -> leader.read(inboxes -> inboxes.message(key.substring(prefix)) != null));
+    }
+
+    /** Returns the entity in memory, or null if this node has no room for it. Needs the lock. */
+    @Nullable
+    Activation activate(Address address, EntityModel model) {
+        Activation known = entities.get(address);
+        if (known != null || ended) {
+            return known;
+        }
+        if (registry.instances().get() >= CROWDED) {
+            entities.values().stream().filter(Activation::idle).findFirst().ifPresent(this::evict);
+        }
+        if (registry.instances().incrementAndGet() > INSTANCES_MAX) {
+            registry.instances().decrementAndGet();
+            return null;
+        }
+        Activation made = new Activation(address, model);
+        made.usedAt = host.nanoTime();
+        entities.put(address, made);
+        return made;
+    }
+
+    /** Starts a thread for each job that may run now. Needs the lock. */
+    void dispatch(Activation entity) {
+        while (entity.threads < entity.type().concurrency() && !entity.evicting) {
+            Activation.Job job = take(entity);
+            if (job == null) {
+                return;
+            }
+            entity.threads++;
+            startThread(entity, job);
+        }
+    }
+
+    private void startThread(Activation entity, Activation.Job first) {
+        if (!leader.start("muster-entity", () -> work(entity, first), () -> finish(entity, first, false))) {
+            finish(entity, first, false);
+        }
+    }
+
+    /** Takes stored and best-effort calls in turns, so that neither kind starves the other. */
+    private Activation.@Nullable Job take(Activation entity) {
+        Inboxes.Message message = entity.mailboxFirst && !entity.mailbox.isEmpty() ? null : nextStored(entity);
+        if (!leader.accepting()) {
+            return null;
+        }
+        RpcMethod method =
+                message == null ? null : entity.model().method(message.call().method());
+        if (message != null && method != null) {
+            entity.mailboxFirst = true;
+            entity.delivering.add(message.id());
+            return new Delivery(this, entity, message, method);
+        }
+        if (message != null) {
+            warnOnce("the method '" + message.call().method() + "' of '"
+                    + entity.type().name() + "'");
+        }
+        Activation.Job job = entity.mailbox.poll();
+        entity.mailboxFirst = false;
+        entity.bestEffortRunning += job == null ? 0 : 1;
+        return job;
+    }
+
+    /**
+     * Needs the lock: a message leaves {@code delivering} only after its outcome is in the state. This must not throw,
+     * or a call that is already in the mailbox would be reported as refused, be sent again, and run twice.
+     */
+    private Inboxes.@Nullable Message nextStored(Activation entity) {
+        boolean inOrder = entity.type().concurrency() == 1;
+        try {
+            return leader.<Inboxes.@Nullable Message>read(
+                    inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> entity.address() + " waits for the next scan after " + e.getMessage());
+            return null;
+        }
+    }
+
+    private void work(Activation entity, Activation.Job first) throws InterruptedException {
+        for (Activation.Job job = first; job != null; ) {
+            boolean completed = false;
+            try {
+                job.run();
+                completed = true;
+            } finally {
+                job = finish(entity, job, completed);
+            }
+        }
+    }
+
+    /** Ends a job, and returns the next one for the same thread. */
+    private Activation.@Nullable Job finish(Activation entity, Activation.Job job, boolean goOn) {
+        job.refuse();
+        return this.<Activation.@Nullable Job>locked(() -> {
+            if (job instanceof Delivery delivery) {
+                entity.delivering.remove(delivery.messageId());
+            } else {
+                entity.bestEffortRunning--;
+            }
+            entity.threads--;
+            entity.usedAt = host.nanoTime();
+            if (ended) {
+                discardIfUnused(entity);
+                return null;
+            }
+            entities.putLast(entity.address(), entity);
+            Activation.Job next = goOn ? take(entity) : null;
+            entity.threads += next == null ? 0 : 1;
+            return next;
+        });
+    }
+
+    private void evict(Activation entity) {
+        entity.evicting = true;
+        entity.threads++;
+        Runnable keep = () -> afterEviction(entity, false);
+        boolean started = leader.start(
+                "muster-entity",
+                () -> {
+                    boolean gone = false;
+                    try {
+                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, List.of()).attempt(entity::mayGo);
+                        if (asked.failure() != null) {
+                            Driver.LOG.log(
+                                    Level.WARNING,
+                                    "the @OnIdle method of " + entity.address() + " failed",
+                                    asked.failure());
+                        }
+                        gone = !Objects.equals(asked.value(), false);
+                        if (gone) {
+                            entity.reset();
+                        }
+                    } finally {
+                        afterEviction(entity, gone);
+                    }
+                },
+                keep);
+        if (!started) {
+            keep.run();
+        }
+    }
+
+    private void afterEviction(Activation entity, boolean gone) {
+        change(() -> {
+            entity.evicting = false;
+            entity.threads--;
+            entity.usedAt = host.nanoTime();
+            if (ended) {
+                discardIfUnused(entity);
+                return;
+            }
+            entities.putLast(entity.address(), entity);
+            dispatch(entity);
+            if (gone && entity.idle()) {
+                entities.remove(entity.address());
+                registry.instances().decrementAndGet();
+            }
+        });
+    }
+
+    /** Refuses the waiting calls and ends all instances, each after its last thread. */
+    void end() {
+        change(() -> {
+            ended = true;
+            for (Activation entity : List.copyOf(entities.values())) {
+                entity.mailbox.forEach(Activation.Job::refuse);
+                entity.mailbox.clear();
+            }
+        });
+        direct.closeAllStreams();
+        List<Activation> unused = locked(() -> List.copyOf(entities.values()).stream()
+                .filter(this::removeIfUnused)
+                .toList());
+        unused.forEach(Activation::reset);
+    }
+
+    private boolean removeIfUnused(Activation entity) {
+        boolean removed = entity.threads == 0 && entities.remove(entity.address(), entity);
+        if (removed) {
+            registry.instances().decrementAndGet();
+        }
+        return removed;
+    }
+
+    private void discardIfUnused(Activation entity) {
+        if (removeIfUnused(entity)) {
+            host.start("muster-entity", entity::reset);
+        }
+    }
+}

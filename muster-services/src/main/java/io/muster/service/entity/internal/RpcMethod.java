@@ -1,0 +1,92 @@
+package io.muster.service.entity.internal;
+
+import io.muster.ApplicationFailedException;
+import io.muster.CommandRejectedException;
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.Failure;
+import io.muster.codec.FailureCodec;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.UnknownFailure;
+import io.muster.service.entity.Rpc;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A checked {@link Rpc} method with its codecs.
+ *
+ * @param name its stored name
+ * @param method the method of the interface
+ * @param rpc its annotation
+ * @param component the index of the entity's object that implements it
+ * @param arguments the codec of its arguments
+ * @param result the codec of its result or of the elements of its stream; null if it is void
+ * @param failures the codec of its exceptions
+ */
+record RpcMethod(
+        String name,
+        Method method,
+        Rpc rpc,
+        int component,
+        ArgumentsCodec arguments,
+        @Nullable TypeCodec<Object> result,
+        FailureCodec failures) {
+    /** The largest arguments, result, element or saved state. */
+    static final int BYTES_MAX = 256 << 10;
+
+    static Bytes bounded(byte[] bytes, String what, Object whose) {
+        if (bytes.length > BYTES_MAX) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.TOO_LARGE,
+                    bytes.length + " bytes for the " + what + " of " + whose + ", and the limit is " + BYTES_MAX
+                            + ": keep large values in a database and pass their keys",
+                    null);
+        }
+        return Bytes.of(bytes);
+    }
+
+    boolean streams() {
+        return method.getReturnType() == Stream.class;
+    }
+
+    boolean declares(Throwable thrown) {
+        return thrown instanceof Exception
+                && Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(thrown));
+    }
+
+    Bytes encodeArguments(@Nullable Object[] values) {
+        try {
+            return bounded(arguments.encode(values), "arguments", name);
+        } catch (NotEncodableException e) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+        }
+    }
+
+    Bytes encodeResult(@Nullable Object value) {
+        return result == null ? Bytes.EMPTY : bounded(result.encode(value), "result", name);
+    }
+
+    @Nullable
+    Object decodeResult(Bytes bytes) {
+        return result == null ? null : result.decode(bytes.array());
+    }
+
+    Bytes encodeFailure(Throwable thrown) {
+        byte[] bytes = failures.encode(thrown);
+        return Bytes.of(
+                bytes.length <= BYTES_MAX
+                        ? bytes
+                        : failures.encode(new IllegalStateException(Names.shown(thrown.toString(), 1000))));
+    }
+
+    Throwable decodeFailure(Bytes bytes) {
+        return switch (failures.decode(bytes.array())) {
+            case Failure.Rebuilt rebuilt -> rebuilt.exception();
+            case UnknownFailure unknown -> new ApplicationFailedException(unknown.className(), unknown.message());
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package io.muster.service.entity.internal;
+
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.entity.DeadLetterException;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Stores persisted calls, and waits for their replies wherever the shard is. */
+final class StoredClient {
+    private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
+
+    StoredClient(PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards) {
+        this.shards = shards;
+    }
+
+    /** Returns how long the reply to a call is kept. With a key that is as long as a repetition is recognized. */
+    long keepReply(@Nullable String key) {
+        return Replies.BRIEFLY
+                + (key == null
+                        ? 0
+                        : shards.node().config().sessions().idempotencyWindow().toMillis());
+    }
+
+    Inboxes.Receipt store(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, Duration timeout) {
+        shards.checkRoom(
+                shard, (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size());
+        try {
+            return shards.call(
+                    shard,
+                    enqueue,
+                    WriteOptions.of(timeout)
+                            .withIdempotencyKey(
+                                    key == null ? null : scoped(enqueue.call().to(), key)));
+        } catch (IdempotencyConflictException e) {
+            throw new IdempotencyConflictException(
+                    String.valueOf(key), e.commandId().orElseThrow());
+        }
+    }
+
+    /** A key belongs to its entity; otherwise a conflict would depend on which entities share a shard. */
+    private static String scoped(Address address, String key) {
+        try {
+            byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
+            return Base64.getEncoder()
+                    .encodeToString(
+                            Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(text), 18));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
+        }
+    }
+
+    /** The call is stored, so no failure to hear of it may be reported as definite. */
+    @Nullable
+    Object awaitReply(ShardId shard, Inboxes.Receipt receipt, RpcMethod method, Duration limit) throws Throwable {
+        Object found;
+        try {
+            found = shards.await(shard, InboxQueries.ENDING, receipt, limit)
+                    .map(StoredClient::outcome)
+                    .orElse("has no reply yet, and will be delivered");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            found = "will be delivered, but its caller was interrupted";
+        } catch (MusterException e) {
+            found = "will be delivered, but this node cannot wait for it (" + e.code() + ")";
+        }
+        if (found instanceof Inboxes.Message dead) {
+            throw new DeadLetterException(dead.id(), dead.failure());
+        }
+        if (!(found instanceof Replies.Reply reply)) {
+            throw new ServiceException(
+                    "MUSTER-0859",
+                    ServiceException.Reason.UNKNOWN,
+                    "message " + receipt.id() + " (" + method.name() + ") " + found
+                            + ": repeat the call only with the same key");
+        }
+        return switch (reply.kind()) {
+            case RETURNED -> method.decodeResult(reply.body());
+            case THREW -> throw method.decodeFailure(reply.body());
+            case DROPPED ->
+                throw new ServiceException(
+                        "MUSTER-0861",
+                        ServiceException.Reason.CLOSED,
+                        "message " + receipt.id() + " was cancelled or dropped: send a new call, with a new key");
+        };
+    }
+
+    /** Returns the reply, the dead letter, or a text if the reply is gone. */
+    private static Object outcome(InboxQueries.Ending ending) {
+        Object dead = ending.dead();
+        return dead != null
+                ? dead
+                : Objects.<Object>requireNonNullElse(ending.reply(), "has ended, but its reply is no longer kept");
+    }
+}

@@ -1,0 +1,148 @@
+package io.muster.service.entity.internal;
+
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.entity.internal.inbox.MessageIds;
+import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.internal.Bytes;
+import io.muster.service.sharding.internal.ShardId;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One run of an entity's code on one thread, with the state and the tells that it has produced. */
+final class Turn {
+    private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
+    private static final int TELLS_MAX = 1000;
+    private static final int TELL_BYTES_MAX = 4 << 20;
+
+    private final EntityWorker worker;
+    private final Activation entity;
+    private final Inboxes.@Nullable Message message;
+    private final List<Address> callers;
+    private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
+    private final Map<String, Integer> calls = new HashMap<>();
+    private @Nullable Bytes saved;
+    private @Nullable Connection connection;
+    private long tellBytes;
+
+    /** The result of user code, or what it has thrown. */
+    record Ending<R>(@Nullable R value, @Nullable Throwable failure) {}
+
+    Turn(EntityWorker worker, Activation entity, Inboxes.@Nullable Message message, List<Address> callers) {
+        this.worker = worker;
+        this.entity = entity;
+        this.message = message;
+        this.callers = callers;
+    }
+
+    static @Nullable Turn current() {
+        return CURRENT.get();
+    }
+
+    /** Runs user code as this turn, and throws what it throws. */
+    <R> R run(Callable<R> code) throws Exception {
+        CURRENT.set(this);
+        try {
+            return entity.type().container().run(code);
+        } finally {
+            CURRENT.remove();
+            // User code may leave the flag set; the leader knows whether the interrupt was Muster's.
+            Thread.interrupted();
+        }
+    }
+
+    <R> Ending<R> attempt(Callable<R> code) {
+        try {
+            return new Ending<>(run(code), null);
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+            return new Ending<>(null, e);
+        }
+    }
+
+    Address address() {
+        return entity.address();
+    }
+
+    long token() {
+        return worker.leader().token();
+    }
+
+    Inboxes.@Nullable Message message() {
+        return message;
+    }
+
+    /** Returns the entities that wait while this one calls another. */
+    List<Address> chain() {
+        return Stream.concat(callers.stream(), Stream.of(address())).toList();
+    }
+
+    @SuppressWarnings("unchecked") // Class.cast refuses a primitive class
+    <S> Optional<S> state(Class<S> type) {
+        Bytes bytes = saved != null ? saved : worker.leader().read(inboxes -> inboxes.state(address()));
+        return bytes.size() == 0
+                ? Optional.empty()
+                : Optional.ofNullable((S) worker.registry().stateCodec(type).decode(bytes.array()));
+    }
+
+    void save(Class<?> type, Object state) {
+        replaceState(RpcMethod.bounded(worker.registry().stateCodec(type).encode(state), "state", address()));
+    }
+
+    void replaceState(Bytes state) {
+        if (message == null || entity.type().concurrency() > 1) {
+            throw new IllegalStateException(
+                    address() + " cannot save here: use @Rpc(persisted = true) and a concurrency of 1");
+        }
+        saved = state;
+    }
+
+    void lend(Connection lent) {
+        connection = lent;
+    }
+
+    Connection connection() {
+        if (connection == null) {
+            throw new IllegalStateException(
+                    address() + " has no connection here: use @Rpc(persisted = true, sql = true)");
+        }
+        return connection;
+    }
+
+    /** Returns a key that a call has again in each delivery of the message, or null outside a persisted method. */
+    @Nullable
+    String nextKey(Address to, String method) {
+        return message == null ? null : message.id() + "/" + method + "/" + calls.merge(to + method, 1, Integer::sum);
+    }
+
+    /** Adds a tell to the result of this persisted method, and returns its id. */
+    String tell(ShardId target, InboxCommand.Enqueue tell) {
+        tellBytes += tell.call().arguments().size();
+        if (tells.size() >= TELLS_MAX || tellBytes > TELL_BYTES_MAX) {
+            throw new IllegalStateException(address() + " sends more than " + TELLS_MAX
+                    + " tells or 4 MiB in one call: continue in a tell to itself");
+        }
+        String id = MessageIds.ofTell(
+                target, worker.leader().shard(), Objects.requireNonNull(message).position(), tells.size());
+        tells.add(new InboxCommand.Enqueue(id, tell.call(), tell.delay(), tell.notBefore()));
+        return id;
+    }
+
+    InboxCommand.Done done(Bytes reply) {
+        Inboxes.Message stored = Objects.requireNonNull(message);
+        return new InboxCommand.Done(
+                stored.id(),
+                Replies.Kind.RETURNED,
+                stored.call().keepReply() > 0 ? reply : Bytes.EMPTY,
+                saved,
+                List.copyOf(tells));
+    }
+}

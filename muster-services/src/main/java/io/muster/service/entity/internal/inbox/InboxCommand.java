@@ -1,0 +1,40 @@
+package io.muster.service.entity.internal.inbox;
+
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of entities in a shard. Times are milliseconds. */
+public sealed interface InboxCommand {
+    /**
+     * A call.
+     *
+     * @param to the entity
+     * @param method the stored name of the method
+     * @param arguments its encoded arguments
+     * @param callers the entities that wait for the reply, outermost first
+     * @param keepReply how long the reply is kept; 0 for a tell
+     */
+    record Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {}
+
+    /** Stores a call, which is due after a delay and not before a time. The shard draws an id if none is given. */
+    record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {}
+
+    /** Ends a message with its reply, the new state (null for the same, empty for none), and its tells. */
+    record Done(
+            String id,
+            Replies.Kind kind,
+            Bytes reply,
+            @Nullable Bytes state,
+            List<Enqueue> tells) implements InboxCommand {}
+
+    /** Counts a failed delivery. A negative back-off makes the message a dead letter. */
+    record Failed(String id, String failure, long backoff) implements InboxCommand {}
+
+    /** Puts a dead letter back into its inbox. */
+    record Requeue(String id) implements InboxCommand {}
+
+    /** Removes a message if it is in a state, or in any state if that is null. */
+    record Drop(String id, StoredMessage.@Nullable State onlyIf) implements InboxCommand {}
+}

@@ -1,0 +1,302 @@
+package io.muster.service.entity.internal.inbox;
+
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Timers;
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.sharding.internal.PartLogic;
+import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.sharding.internal.ShardPart;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated messages and saved states of the entities in one shard. */
+public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
+    /** The declaration of entities as a part of the shards. */
+    public static final ShardPart<Inboxes, InboxCommand, Receipt> PART =
+            ShardPart.of("entity", InboxCommand.class, Receipt.class, Inboxes::new);
+
+    /** The estimated bytes of a message beside its arguments, with its index entries and its timer. */
+    public static final int MESSAGE_BYTES = 600;
+
+    private static final Duration DEAD_KEPT = Duration.ofDays(14);
+    private static final Receipt NONE = new Receipt("", 0);
+    private static final Receipt CHANGED = new Receipt("", 1);
+
+    private final Table<String, Message> messages;
+    private final Table<Address, Bytes> states;
+    private final Timers<String> due;
+    private final Counter lastPosition;
+    private final Replies replies;
+    private final TreeMap<Address, TreeMap<Long, String>> inboxes = new TreeMap<>();
+    private final Map<StoredMessage.State, TreeSet<String>> byState = new EnumMap<>(StoredMessage.State.class);
+
+    /** The reply to a command: the id and position of a new message, or position 0 if nothing has changed. */
+    public record Receipt(String id, long position) {}
+
+    /**
+     * A stored call.
+     *
+     * @param id its id
+     * @param call the call
+     * @param state its state
+     * @param position its place in the inbox, unique in the shard
+     * @param token the shard's token when it entered its state
+     * @param since the log time at which it did
+     * @param failures the number of failed deliveries
+     * @param failure the last failure
+     */
+    public record Message(
+            String id,
+            InboxCommand.Call call,
+            StoredMessage.State state,
+            long position,
+            long token,
+            long since,
+            int failures,
+            String failure) {
+        boolean inInbox() {
+            return state == StoredMessage.State.QUEUED || state == StoredMessage.State.RETRYING;
+        }
+    }
+
+    private Inboxes(PartTables tables) {
+        messages = tables.table(
+                "messages",
+                String.class,
+                Message.class,
+                (id, message) -> MESSAGE_BYTES
+                        + message.call().to().weight()
+                        + message.call().arguments().size()
+                        + message.failure().length());
+        states = tables.table(
+                "states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
+        due = tables.timers("due", String.class);
+        lastPosition = tables.counter("position");
+        replies = new Replies(tables);
+        messages.index(this::index);
+    }
+
+    private void index(String id, @Nullable Message before, @Nullable Message after) {
+        if (before != null) {
+            ids(before.state()).remove(id);
+            if (before.inInbox()) {
+                inboxes.computeIfPresent(before.call().to(), (address, inbox) -> {
+                    inbox.remove(before.position());
+                    return inbox.isEmpty() ? null : inbox;
+                });
+            }
+        }
+        if (after != null) {
+            byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(id);
+            if (after.inInbox()) {
+                inboxes.computeIfAbsent(after.call().to(), address -> new TreeMap<>())
+                        .put(after.position(), id);
+            }
+        }
+    }
+
+    private NavigableSet<String> ids(StoredMessage.State state) {
+        TreeSet<String> ids = byState.get(state);
+        return ids == null ? Collections.emptyNavigableSet() : ids;
+    }
+
+    @Override
+    public Receipt apply(InboxCommand command, PartContext<InboxCommand> context) {
+        return switch (command) {
+            case InboxCommand.Enqueue enqueue -> enqueue(enqueue, context);
+            case InboxCommand.Done done -> change(done.id(), Message::inInbox, message -> done(message, done, context));
+            case InboxCommand.Failed failed ->
+                change(failed.id(), Message::inInbox, message -> fail(message, failed, context));
+            case InboxCommand.Requeue requeue ->
+                change(requeue.id(), message -> message.state() == StoredMessage.State.DEAD, message -> {
+                    due.cancel(message.id());
+                    queue(message.id(), message.call(), nextPosition(context), 0, message.failure(), context);
+                });
+            case InboxCommand.Drop drop ->
+                change(drop.id(), message -> drop.onlyIf() == null || message.state() == drop.onlyIf(), message -> {
+                    remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
+                    context.wakeWorker(message.call().to());
+                });
+        };
+    }
+
+    private Receipt change(String id, Predicate<Message> allowed, Consumer<Message> change) {
+        Message message = messages.find(id);
+        if (message == null || !allowed.test(message)) {
+            return NONE;
+        }
+        change.accept(message);
+        return CHANGED;
+    }
+
+    private static long now(PartContext<?> context) {
+        return context.entry().time().toEpochMilli();
+    }
+
+    /** Positions follow log time, so that no id is drawn again after a restore: a database may still know it. */
+    private long nextPosition(PartContext<?> context) {
+        lastPosition.set(Math.max(lastPosition.value() + 1, now(context) * 1024));
+        return lastPosition.value();
+    }
+
+    private Receipt enqueue(InboxCommand.Enqueue enqueue, PartContext<InboxCommand> context) {
+        long now = now(context);
+        long position = nextPosition(context);
+        String id = enqueue.id().isEmpty() ? MessageIds.of(context.shard(), position) : enqueue.id();
+        // Log time is rounded down, so a delay gets one more millisecond.
+        long time = Math.max(enqueue.notBefore(), enqueue.delay() > 0 ? now + enqueue.delay() + 1 : 0);
+        if (time > now) {
+            messages.put(id, new Message(id, enqueue.call(), StoredMessage.State.DELAYED, position, 0, now, 0, ""));
+            due.set(id, Instant.ofEpochMilli(time));
+        } else {
+            queue(id, enqueue.call(), position, 0, "", context);
+        }
+        return new Receipt(id, position);
+    }
+
+    private void queue(
+            String id,
+            InboxCommand.Call call,
+            long position,
+            int failures,
+            String failure,
+            PartContext<InboxCommand> context) {
+        messages.put(
+                id,
+                new Message(
+                        id,
+                        call,
+                        StoredMessage.State.QUEUED,
+                        position,
+                        context.token(),
+                        now(context),
+                        failures,
+                        failure));
+        context.wakeWorker(call.to());
+    }
+
+    private void done(Message message, InboxCommand.Done done, PartContext<InboxCommand> context) {
+        Bytes state = done.state();
+        if (state != null && state.size() == 0) {
+            states.remove(message.call().to());
+        } else if (state != null) {
+            states.put(message.call().to(), state);
+        }
+        remove(message, done.kind(), done.reply(), context);
+        done.tells().forEach(tell -> context.send(MessageIds.shard(tell.id()).orElseThrow(), tell));
+    }
+
+    private void remove(Message message, Replies.Kind kind, Bytes reply, PartContext<InboxCommand> context) {
+        messages.remove(message.id());
+        due.cancel(message.id());
+        context.settled(message.id());
+        if (message.call().keepReply() > 0) {
+            replies.put(message.id(), kind, reply, now(context), message.call().keepReply());
+            context.wakeCallers(message.id());
+        }
+    }
+
+    private void fail(Message message, InboxCommand.Failed failed, PartContext<InboxCommand> context) {
+        boolean dead = failed.backoff() < 0;
+        StoredMessage.State state = dead ? StoredMessage.State.DEAD : StoredMessage.State.RETRYING;
+        messages.put(
+                message.id(),
+                new Message(
+                        message.id(),
+                        message.call(),
+                        state,
+                        message.position(),
+                        0,
+                        now(context),
+                        message.failures() + 1,
+                        failed.failure()));
+        due.set(message.id(), context.entry().time().plus(dead ? DEAD_KEPT : Duration.ofMillis(failed.backoff())));
+        context.settled(message.id());
+        if (dead) {
+            context.wakeCallers(message.id());
+        }
+    }
+
+    @Override
+    public void tick(PartContext<InboxCommand> context) {
+        for (String id : due.takeDue(context.entry().time(), Timers.PER_TICK)) {
+            Message message = messages.require(id);
+            if (message.state() == StoredMessage.State.DEAD) {
+                remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
+            } else {
+                long position = message.inInbox() ? message.position() : nextPosition(context);
+                queue(id, message.call(), position, message.failures(), message.failure(), context);
+            }
+        }
+        replies.tick(context.entry().time());
+    }
+
+    /** Returns the first message of an inbox that is not running, or null. In order, a back-off holds up the rest. */
+    public @Nullable Message next(Address address, Set<String> running, boolean inOrder) {
+        TreeMap<Long, String> inbox = inboxes.get(address);
+        for (String id : inbox == null ? List.<String>of() : inbox.values()) {
+            Message message = messages.require(id);
+            if (message.state() == StoredMessage.State.QUEUED && !running.contains(id)) {
+                return message;
+            }
+            if (inOrder) {
+                break;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the entities whose inbox is not empty. */
+    public List<Address> addresses() {
+        return List.copyOf(inboxes.keySet());
+    }
+
+    /** Returns the saved state of an entity, or no bytes. */
+    public Bytes state(Address address) {
+        return Objects.requireNonNullElse(states.find(address), Bytes.EMPTY);
+    }
+
+    /** Returns a message, or null. */
+    public @Nullable Message message(String id) {
+        return messages.find(id);
+    }
+
+    /** Returns a reply, or null. */
+    public Replies.@Nullable Reply reply(String id) {
+        return replies.find(id);
+    }
+
+    /** Returns whether this replica has applied the command that a receipt answers. */
+    public boolean includes(Receipt receipt) {
+        return lastPosition.value() >= receipt.position();
+    }
+
+    /** Returns the number of messages in a state. */
+    public int count(StoredMessage.State state) {
+        return ids(state).size();
+    }
+
+    /** Returns the matching messages in a state that follow an id. */
+    public List<Message> list(StoredMessage.State state, String after, Predicate<Message> filter, int limit) {
+        return ids(state).tailSet(after, false).stream()
+                .map(messages::require)
+                .filter(filter)
+                .limit(limit)
+                .toList();
+    }
+}

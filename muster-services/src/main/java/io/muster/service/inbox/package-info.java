@@ -1,9 +1,0 @@
-/**
- * The replicated state of entities in a shard: their inboxes, saved states and replies.
- *
- * <p>This package is internal: it may change in any release.
- */
-@NullMarked
-package io.muster.service.inbox;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.muster.service.internal;
+
+import io.muster.Host;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Estimates the log time of a group on a node whose clock may differ from the leader's. It is used by one thread.
+ */
+public final class LogClock {
+    private final Host host;
+    private Duration offset = Duration.ZERO;
+    private Instant observed = Instant.EPOCH;
+    private long observedAt;
+
+    /** Creates a clock that follows the node's time of day until the first observation. */
+    public LogClock(Host host) {
+        this.host = host;
+        this.observedAt = host.nanoTime();
+    }
+
+    /** Records the log time of a command that was sent at the given monotonic time and has just been answered. */
+    public void observe(Instant logTime, long sent) {
+        correct(logTime);
+        // The time that the answer took is no difference between the clocks.
+        if (offset.isNegative() && offset.negated().compareTo(Duration.ofNanos(observedAt - sent)) <= 0) {
+            offset = Duration.ZERO;
+        }
+    }
+
+    /** Sets the estimate to a log time that has just been reported, after the estimate proved too late. */
+    public void correct(Instant logTime) {
+        observed = logTime;
+        observedAt = host.nanoTime();
+        offset = Duration.between(host.clock().instant(), logTime);
+    }
+
+    /** Returns the estimate. It follows the time of day forward, but not back. */
+    public Instant now() {
+        Instant byTimeOfDay = host.clock().instant().plus(offset);
+        Instant byElapsedTime = observed.plusNanos(host.nanoTime() - observedAt);
+        return byTimeOfDay.isAfter(byElapsedTime) ? byTimeOfDay : byElapsedTime;
+    }
+}

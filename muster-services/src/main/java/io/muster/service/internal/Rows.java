@@ -1,0 +1,26 @@
+package io.muster.service.internal;
+
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import java.util.function.Consumer;
+
+/** Replicated rows that {@link Tables} saves, loads and digests. Most are a {@link Table}. */
+public abstract class Rows {
+    /** Creates empty rows. */
+    protected Rows() {}
+
+    /** Returns the number of rows. */
+    public abstract int size();
+
+    /** Returns a fingerprint that depends only on the content. */
+    protected abstract long digest();
+
+    /** Captures the content, for another thread to write once as one MessagePack value. */
+    protected abstract Consumer<Packer> freeze();
+
+    /** Removes all rows. */
+    protected abstract void clear();
+
+    /** Adds the rows that {@link #freeze} has written. */
+    protected abstract void load(Unpacker in);
+}

@@ -1,0 +1,142 @@
+package io.muster.service.internal;
+
+import io.muster.Consistency;
+import io.muster.Group;
+import io.muster.Host;
+import io.muster.MusterNode;
+import io.muster.Subscriber;
+import io.muster.WriteOptions;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Typed access to one service group through this node. This class is thread-safe.
+ *
+ * @param <C> the sealed type of the commands
+ * @param <R> the sealed type of the replies
+ */
+public final class ServiceGroup<C, R> {
+    private final MusterNode node;
+    private final Group group;
+    private final ServiceState<C, R> state;
+    private final WriteOptions defaults;
+
+    /** Binds the handler of a group to the node that runs it. */
+    public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state) {
+        this.node = node;
+        this.group = node.group(name);
+        this.state = state;
+        this.defaults = WriteOptions.of(node.config().calls().writeTimeout());
+    }
+
+    /** Returns the node. */
+    public MusterNode node() {
+        return node;
+    }
+
+    /** Returns the node's threads and clocks. */
+    public Host host() {
+        return node.host();
+    }
+
+    /** Returns the untyped group. */
+    public Group group() {
+        return group;
+    }
+
+    /** Returns options with {@code muster.write.timeout}. */
+    public WriteOptions options() {
+        return defaults;
+    }
+
+    /** Writes a command and waits for its reply. */
+    public R call(C command) {
+        return call(command, defaults);
+    }
+
+    /** Writes a command and waits for its reply. */
+    public R call(C command, WriteOptions options) {
+        WorkflowThread.forbid("a service");
+        return state.reply(group.call(state.encode(command), options));
+    }
+
+    /** Writes a command without waiting. Callbacks of the future must not block. */
+    public CompletableFuture<R> submit(C command) {
+        return submit(command, defaults);
+    }
+
+    /** Writes a command without waiting. Callbacks of the future must not block. */
+    public CompletableFuture<R> submit(C command, WriteOptions options) {
+        WorkflowThread.forbid("a service");
+        return group.submit(state.encode(command), options).thenApply(state::reply);
+    }
+
+    /** Runs a linearizable query. */
+    public <T extends @Nullable Object> T read(Supplier<T> query) {
+        return read(Consistency.LINEARIZABLE, query);
+    }
+
+    /** Runs a query on this replica as it is. */
+    public <T extends @Nullable Object> T local(Supplier<T> query) {
+        return read(Consistency.LOCAL, query);
+    }
+
+    /** Runs a query at a consistency level, within {@code muster.read.timeout}. */
+    public <T extends @Nullable Object> T read(Consistency level, Supplier<T> query) {
+        WorkflowThread.forbid("a service");
+        return group.read(level, node.config().calls().readTimeout(), query);
+    }
+
+    /** Returns the term in which this node leads the group, or 0. */
+    public long leadingTerm() {
+        return node.fencingToken(group.name());
+    }
+
+    /** Subscribes to the group's notices, and returns the action that ends the subscription. */
+    public Runnable subscribe(Consumer<Object> onNotice, Runnable onReset) {
+        return subscribe(group, onNotice, onReset);
+    }
+
+    /** Subscribes to the notices of any group, and returns the action that ends the subscription. */
+    public static Runnable subscribe(Group group, Consumer<Object> onNotice, Runnable onReset) {
+        return subscribe(group, new Subscriber() {
+            @Override
+            public void notice(long index, Object notice) {
+                onNotice.accept(notice);
+            }
+
+            @Override
+            public void reset(long index) {
+                onReset.run();
+            }
+        });
+    }
+
+    /** Subscribes to the group's notices, and returns the action that ends the subscription. */
+    public Runnable subscribe(Subscriber subscriber) {
+        return subscribe(group, subscriber);
+    }
+
+    private static Runnable subscribe(Group group, Subscriber subscriber) {
+        AutoCloseable subscription = group.subscribe(subscriber);
+        return () -> {
+            try {
+                subscription.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("a subscription of " + group.name() + " did not end", e);
+            }
+        };
+    }
+
+    long timerCount() {
+        return local(state.tables()::timerCount);
+    }
+
+    Optional<Instant> nextTimer() {
+        return local(state.tables()::nextTimer);
+    }
+}

@@ -1,0 +1,27 @@
+package io.muster.service.internal;
+
+import io.muster.ApplyContext;
+
+/**
+ * The deterministic part of a service.
+ *
+ * @param <C> the sealed type of the commands
+ * @param <R> the sealed type of the replies
+ */
+public interface ServiceLogic<C, R> {
+    /** Returns all replicated state. */
+    Tables tables();
+
+    /** Applies a command. A refusal is a reply: an exception halts the replica. */
+    R apply(C command, ApplyContext context);
+
+    /** Returns the newest level of commands that this build applies. A release that adds commands raises it by one. */
+    default int level() {
+        return 1;
+    }
+
+    /** Returns the level that introduced a command. The leader withholds it until all members support that level. */
+    default int level(C command) {
+        return 1;
+    }
+}

@@ -1,0 +1,174 @@
+package io.muster.service.internal;
+
+import io.muster.ApplyContext;
+import io.muster.CommandRejectedException;
+import io.muster.CommandResult;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.Packer;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.Unpacker;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command handler of a service group. A command is one byte for its level, followed by its MessagePack form.
+ *
+ * @param <C> the sealed type of the commands
+ * @param <R> the sealed type of the replies
+ */
+public final class ServiceState<C, R> implements CommandHandler {
+    private final String kind;
+    private final ServiceLogic<C, R> logic;
+    private final Tables tables;
+    private final TypeCodec<C> commands;
+    private final TypeCodec<R> replies;
+    private final Counter appliedLevel;
+    private volatile long publishedLevel;
+    private Class<?> lastCommand = Void.class;
+
+    /** Creates the handler. Groups of one kind, such as all shards, share their command numbers. */
+    public ServiceState(String kind, Class<C> commandType, Class<R> replyType, ServiceLogic<C, R> logic) {
+        this.kind = kind;
+        this.logic = logic;
+        this.tables = logic.tables();
+        this.commands = ServiceCodecs.of(commandType);
+        this.replies = ServiceCodecs.of(replyType);
+        this.appliedLevel = tables.counter("level");
+    }
+
+    byte[] encode(C command) {
+        Packer out = new Packer();
+        out.integer(logic.level(command));
+        try {
+            commands.write(out, command);
+        } catch (NotEncodableException e) {
+            throw rejected(String.valueOf(e.getMessage()));
+        }
+        return out.toByteArray();
+    }
+
+    R reply(CommandResult result) {
+        return Objects.requireNonNull(replies.decode(result.bytes()));
+    }
+
+    Tables tables() {
+        return tables;
+    }
+
+    private C decode(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
+        in.integer(1, logic.level());
+        C command = commands.read(in);
+        in.finish();
+        if (command == null) {
+            throw rejected("null is not a command");
+        }
+        return command;
+    }
+
+    private static CommandRejectedException rejected(String text) {
+        return new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, text, null);
+    }
+
+    @Override
+    public byte[] apply(byte[] bytes, ApplyContext context) {
+        C command = decode(bytes);
+        lastCommand = command.getClass();
+        if (bytes[0] > appliedLevel.value()) {
+            appliedLevel.set(bytes[0]);
+            publishedLevel = bytes[0];
+        }
+        R reply = logic.apply(command, context);
+        if (tables.takeEarlierTimer()) {
+            context.publish(Timers.Notice.EARLIER);
+        }
+        return replies.encode(reply);
+    }
+
+    @Override
+    public @Nullable String fault(byte[] command) {
+        try {
+            decode(command);
+            return null;
+        } catch (MalformedValueException | CommandRejectedException e) {
+            return e.getMessage();
+        }
+    }
+
+    @Override
+    public Set<Integer> commands() {
+        Set<Integer> numbers = new TreeSet<>();
+        for (int level = 1; level <= logic.level(); level++) {
+            numbers.add(numberOf(level));
+        }
+        return numbers;
+    }
+
+    private int numberOf(int level) {
+        return (("muster-" + kind).hashCode() << 7) | level;
+    }
+
+    @Override
+    public int number(byte[] command) {
+        return command.length == 0 ? 0 : numberOf(command[0] & 0x7f);
+    }
+
+    /** A member that lacks the first level lacks the whole group, so it need not be waited for. */
+    @Override
+    public boolean hasApplied(int number) {
+        return (number & 0x7f) <= Math.max(1, publishedLevel);
+    }
+
+    @Override
+    public long digest() {
+        return tables.digest();
+    }
+
+    @Override
+    public long release() {
+        return logic.level();
+    }
+
+    @Override
+    public String lastCommand() {
+        return lastCommand.getSimpleName();
+    }
+
+    @Override
+    public String describe(byte[] command) {
+        return "a command of the service '" + kind + "' at level " + (number(command) & 0x7f);
+    }
+
+    @Override
+    public @Nullable String unsavable() {
+        return null;
+    }
+
+    @Override
+    public StateWriter freeze() {
+        return tables.freeze();
+    }
+
+    @Override
+    public void save(OutputStream out) throws IOException {
+        tables.freeze().write(out);
+    }
+
+    @Override
+    public void load(InputStream in) {
+        tables.load(in);
+        publishedLevel = appliedLevel.value();
+        if (publishedLevel > logic.level()) {
+            throw new IllegalStateException("the service '" + kind + "' has applied commands of level " + publishedLevel
+                    + ", and this build supports " + logic.level() + ": deploy the newer release");
+        }
+    }
+}

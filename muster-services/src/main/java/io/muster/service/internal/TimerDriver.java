@@ -1,0 +1,68 @@
+package io.muster.service.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Submits a tick on the leader of a group whenever one of its {@link Timers} is due. */
+public final class TimerDriver {
+    /** The wait after a tick that fired nothing: log time is behind this node's clock. */
+    private static final Duration AFTER_EARLY_TICK = Duration.ofMillis(100);
+
+    /** How often a follower with a due timer checks whether it has become the leader. */
+    private static final Duration WHILE_FOLLOWING = Duration.ofMillis(250);
+
+    private final ServiceGroup<?, ?> group;
+    private final Runnable tick;
+    private final Driver driver;
+    private final Runnable unsubscribe;
+    private long timersAtLastTick = -1;
+    private @Nullable Instant dueAtLastTick;
+
+    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick) {
+        this.group = group;
+        this.tick = tick;
+        Driver made = new Driver(group.host(), group.group().name() + "-timers");
+        this.driver = made;
+        this.unsubscribe = group.subscribe(
+                notice -> {
+                    if (notice instanceof Timers.Notice && group.leadingTerm() > 0) {
+                        made.wake();
+                    }
+                },
+                made::wake);
+    }
+
+    /** Starts the driver of a group, given the command whose apply takes the due timers. */
+    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick) {
+        TimerDriver started = new TimerDriver(group, () -> group.call(tick));
+        started.driver.start(started::step);
+        return started;
+    }
+
+    private Duration step() {
+        Instant due = group.nextTimer().orElse(null);
+        if (due == null) {
+            return Driver.IDLE;
+        }
+        Duration wait = Duration.between(group.host().clock().instant(), due);
+        if (group.leadingTerm() == 0) {
+            return Waits.max(wait, WHILE_FOLLOWING);
+        }
+        if (wait.isPositive()) {
+            return wait;
+        }
+        long timers = group.timerCount();
+        boolean stuck = due.equals(dueAtLastTick) && timers == timersAtLastTick;
+        dueAtLastTick = due;
+        timersAtLastTick = timers;
+        tick.run();
+        return stuck ? AFTER_EARLY_TICK : Duration.ZERO;
+    }
+
+    /** Ends the driver. */
+    public void stop() {
+        unsubscribe.run();
+        driver.stop();
+    }
+}

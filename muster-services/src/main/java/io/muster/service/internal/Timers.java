@@ -1,0 +1,91 @@
+package io.muster.service.internal;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Replicated timers, at most one for each key. A {@link TimerDriver} submits a tick when the first is due, and the
+ * tick's apply calls {@link #takeDue}. A timer therefore fires once, and never before its log time.
+ *
+ * @param <K> what a timer is for
+ */
+public final class Timers<K> {
+    /** The most timers that one tick should fire. */
+    public static final int PER_TICK = 1000;
+
+    private final Table<K, Due> table;
+    private final Counter order;
+    private final TreeMap<Due, K> queue =
+            new TreeMap<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::order));
+    private boolean earlier;
+
+    /** The notice that the first timer of a group is now earlier than before. */
+    public enum Notice {
+        EARLIER
+    }
+
+    record Due(long time, long order) {}
+
+    Timers(Table<K, Due> table, Counter order) {
+        this.table = table;
+        this.order = order;
+        table.index((key, before, after) -> {
+            if (before != null) {
+                queue.remove(before);
+            }
+            if (after != null) {
+                queue.put(after, key);
+            }
+        });
+    }
+
+    /** Sets or moves the timer of a key. The time is rounded up to a millisecond. */
+    public void set(K key, Instant time) {
+        Due due = new Due(time.plusNanos(999_999).toEpochMilli(), order.next());
+        table.put(key, due);
+        earlier |= queue.firstKey().equals(due);
+    }
+
+    /** Removes the timer of a key, and returns whether there was one. */
+    public boolean cancel(K key) {
+        return table.remove(key) != null;
+    }
+
+    /** Returns when the timer of a key is due. */
+    public Optional<Instant> due(K key) {
+        return Optional.ofNullable(table.find(key)).map(due -> Instant.ofEpochMilli(due.time()));
+    }
+
+    /** Returns when the first timer is due. */
+    public Optional<Instant> next() {
+        return queue.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(queue.firstKey().time()));
+    }
+
+    /** Removes and returns at most {@code max} due timers, by time and then in the order in which they were set. */
+    public List<K> takeDue(Instant now, int max) {
+        List<K> due = new ArrayList<>();
+        while (due.size() < max && !queue.isEmpty() && queue.firstKey().time() <= now.toEpochMilli()) {
+            K key = queue.firstEntry().getValue();
+            table.remove(key);
+            due.add(key);
+        }
+        return due;
+    }
+
+    /** Returns the number of timers. */
+    public int size() {
+        return table.size();
+    }
+
+    boolean takeEarlier() {
+        boolean was = earlier;
+        earlier = false;
+        return was;
+    }
+}

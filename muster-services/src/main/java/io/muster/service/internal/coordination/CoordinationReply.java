@@ -1,0 +1,28 @@
+package io.muster.service.internal.coordination;
+
+/** The replies of the group {@code muster-locks}. */
+public sealed interface CoordinationReply {
+    /** The command took effect, now or earlier. */
+    record Done(long logTime) implements CoordinationReply {}
+
+    /** The command names a time after the log time, and had no effect. */
+    record Early(long logTime) implements CoordinationReply {}
+
+    /** The lease or token of the command is no longer valid. */
+    record Stale() implements CoordinationReply {}
+
+    /** The lease is open. */
+    record Opened(long lease) implements CoordinationReply {}
+
+    /** The node has another lease, which the command must name. */
+    record Occupied(long lease) implements CoordinationReply {}
+
+    /** The request holds a permit, or waits if the token is 0. */
+    record Claimed(long token) implements CoordinationReply {}
+
+    /** No permit is free, and the request does not wait. */
+    record Busy() implements CoordinationReply {}
+
+    /** The name is in use with another number of permits. */
+    record Conflict(int permits) implements CoordinationReply {}
+}

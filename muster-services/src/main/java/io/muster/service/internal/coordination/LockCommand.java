@@ -1,0 +1,19 @@
+package io.muster.service.internal.coordination;
+
+/** The commands that change leases and locks. */
+public sealed interface LockCommand extends CoordinationCommand {
+    /** Opens a node's lease. It must name the lease that it ends, so that a delayed copy cannot end a newer one. */
+    record Open(String node, long ttlMillis, long replaces) implements LockCommand {}
+
+    /** Keeps a lease alive. */
+    record Renew(long lease) implements LockCommand {}
+
+    /** Ends a lease, unless it was renewed since the leader saw this count. */
+    record Expire(long lease, long renewals) implements LockCommand {}
+
+    /** Requests a permit and renews the lease. A repetition returns the state of the request. */
+    record Acquire(long lease, long request, String name, int permits, boolean queue) implements LockCommand {}
+
+    /** Releases a permit or withdraws its request. */
+    record Release(long lease, long request) implements LockCommand {}
+}

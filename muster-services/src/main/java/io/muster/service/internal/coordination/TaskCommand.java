@@ -1,0 +1,40 @@
+package io.muster.service.internal.coordination;
+
+/** The commands that change singletons and schedules. Times are milliseconds of log time. */
+public sealed interface TaskCommand extends CoordinationCommand {
+    /** One attempt at an occurrence or at a triggered run. */
+    record Run(long time, int attempt, boolean triggered) {}
+
+    /** Fires the due timers. */
+    record Tick() implements TaskCommand {}
+
+    /** A command of the holder of a singleton or schedule, which is refused under any other token. */
+    sealed interface Fenced extends TaskCommand {
+        /** Returns the name of the lock. */
+        String name();
+
+        /** Returns the holder's token. */
+        long token();
+    }
+
+    /** Records that a singleton has ended, and how many times in a row it has now failed. */
+    record Exited(String name, long token, int failures) implements Fenced {}
+
+    /** Creates a schedule. If its times differ from the stored ones, earlier occurrences do not count. */
+    record Declare(String name, long token, String times) implements Fenced {}
+
+    /** Records that a run begins. */
+    record Started(String name, long token, Run run) implements Fenced {}
+
+    /** Records the outcome of the run that has begun. */
+    record Ended(String name, long token, Run run, String outcome, String detail) implements Fenced {}
+
+    /** Records occurrences that do not run. */
+    record Skipped(String name, long token, long from, long to, long count, String detail) implements Fenced {}
+
+    /** Pauses or resumes a schedule. */
+    record Pause(String name, boolean paused) implements TaskCommand {}
+
+    /** Requests one run outside the schedule. */
+    record Trigger(String name) implements TaskCommand {}
+}

@@ -1,0 +1,132 @@
+package io.muster.service.internal.json;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Converts between JSON text and records, maps, collections and scalars. */
+public final class Json {
+    private Json() {}
+
+    /** Returns a value as one line of JSON. An empty {@link Optional} is null, and an unknown type is its text. */
+    public static String write(@Nullable Object value) {
+        return switch (tree(value)) {
+            case null -> "null";
+            case Boolean bool -> bool.toString();
+            case Number number when Double.isFinite(number.doubleValue()) -> number.toString();
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(field -> quote(String.valueOf(field.getKey())) + ":" + write(field.getValue()))
+                        .collect(Collectors.joining(",", "{", "}"));
+            case Collection<?> list -> list.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
+            case Object other -> quote(other.toString());
+        };
+    }
+
+    private static @Nullable Object tree(@Nullable Object value) {
+        return switch (value) {
+            case null -> null;
+            case Optional<?> optional -> tree(optional.orElse(null));
+            case Record record -> fields(record);
+            default -> value;
+        };
+    }
+
+    /** Returns the components of a public record by name, in their order. */
+    public static Map<String, @Nullable Object> fields(Record record) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+            try {
+                fields.put(component.getName(), component.getAccessor().invoke(record));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + component, e);
+            }
+        }
+        return fields;
+    }
+
+    /** Also escapes what a terminal or a log would interpret, and surrogates, which may be unpaired. */
+    private static String quote(String text) {
+        StringBuilder out = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\') {
+                out.append('\\').append(c);
+            } else if (Character.isISOControl(c) || Character.isSurrogate(c) || c == 0x2028 || c == 0x2029) {
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                out.append(c);
+            }
+        }
+        return out.append('"').toString();
+    }
+
+    /** Parses text into maps, lists and scalars, or throws {@link IllegalArgumentException}. */
+    public static @Nullable Object parse(String text) {
+        return new JsonParser(text).document();
+    }
+
+    /** Converts a parsed value to a record or scalar, or throws {@link IllegalArgumentException}. */
+    public static <T> T as(@Nullable Object parsed, Class<T> type) {
+        try {
+            return type.cast(Objects.requireNonNull(convert(parsed, type)));
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw new IllegalArgumentException("the JSON is no " + type.getSimpleName() + ": " + e, e);
+        }
+    }
+
+    /** Ignores unknown fields, which a newer node may send. */
+    private static @Nullable Object convert(@Nullable Object value, Type type) throws ReflectiveOperationException {
+        if (type instanceof ParameterizedType generic) {
+            return container(value, generic);
+        }
+        Class<?> raw = (Class<?>) type;
+        if (value == null) {
+            return null;
+        } else if (raw.isRecord()) {
+            RecordComponent[] components = raw.getRecordComponents();
+            @Nullable Object[] values = new Object[components.length];
+            Class<?>[] types = new Class<?>[components.length];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = convert(((Map<?, ?>) value).get(components[i].getName()), components[i].getGenericType());
+                types[i] = components[i].getType();
+            }
+            return raw.getConstructor(types).newInstance(values);
+        } else if (raw.isEnum()) {
+            return raw.getField((String) value).get(null);
+        } else if (raw == Instant.class) {
+            return Instant.parse((String) value);
+        } else if (raw == int.class) {
+            return Math.toIntExact((Long) value);
+        }
+        return value;
+    }
+
+    private static Object container(@Nullable Object value, ParameterizedType type)
+            throws ReflectiveOperationException {
+        Type element = type.getActualTypeArguments()[0];
+        if (type.getRawType().equals(Optional.class)) {
+            return Optional.ofNullable(convert(value, element));
+        } else if (type.getRawType().equals(Map.class)) {
+            return value == null ? Map.of() : value;
+        }
+        List<Object> list = new ArrayList<>();
+        for (Object each : value == null ? List.of() : (List<?>) value) {
+            list.add(Objects.requireNonNull(convert(each, element)));
+        }
+        return type.getRawType().equals(Set.class) ? new LinkedHashSet<>(list) : list;
+    }
+}

@@ -1,0 +1,58 @@
+package io.muster.service.internal.sql;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The view of a connection that user code gets. It cannot end the transaction, and is void after the step. */
+final class LentConnection implements InvocationHandler, AutoCloseable {
+    private final Connection connection;
+    private volatile boolean returned;
+
+    LentConnection(Connection connection) {
+        this.connection = connection;
+    }
+
+    Connection proxy() {
+        return (Connection)
+                Proxy.newProxyInstance(LentConnection.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        String name = method.getName();
+        // Closing is ignored, so that try-with-resources works.
+        if (name.equals("close")) {
+            return null;
+        }
+        if (returned && method.getDeclaringClass() != Object.class) {
+            throw new SQLException("MUSTER-0866 the step of this connection has ended: use it only inside the method");
+        }
+        boolean ends =
+                switch (name) {
+                    case "commit", "abort" -> true;
+                    case "rollback" -> arguments == null;
+                    case "setAutoCommit" -> arguments != null && arguments[0].equals(true);
+                    default -> false;
+                };
+        if (ends) {
+            throw new SQLException("MUSTER-0866 " + name
+                    + " is not allowed in a method with sql = true: return to commit, or throw to roll back");
+        }
+        try {
+            return method.invoke(connection, arguments);
+        } catch (InvocationTargetException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        returned = true;
+    }
+}

@@ -1,0 +1,124 @@
+package io.muster.service.internal.sql;
+
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** One use of one connection, under a timeout. It decides whether an error is a failure of the step or a stall. */
+final class SqlAttempt {
+    /** Serialization failure and deadlock: the database has rolled back, and asks for a repetition. */
+    private static final Set<String> REPEATABLE = Set.of("40001", "40P01");
+
+    private static final int CAUSES_MAX = 20;
+
+    private final Host host;
+    private final Duration timeout;
+    private final Thread thread = Thread.currentThread();
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private volatile boolean timedOut;
+
+    interface Body {
+        SqlSteps.Result run(EffectTables tables) throws SQLException;
+    }
+
+    SqlAttempt(Host host, Duration timeout) {
+        this.host = host;
+        this.timeout = timeout;
+    }
+
+    SqlSteps.Result run(DataSource source, Body body) {
+        SqlSteps.Result result = null;
+        try (Connection connection = source.getConnection()) {
+            host.start("muster-sql-timeout", () -> abortWhenLate(connection));
+            try {
+                boolean autoCommit = connection.getAutoCommit();
+                connection.setAutoCommit(false);
+                try {
+                    result = body.run(new EffectTables(connection));
+                } finally {
+                    connection.rollback();
+                    connection.setAutoCommit(autoCommit);
+                }
+            } finally {
+                finish();
+            }
+            return result;
+        } catch (SQLException | RuntimeException e) {
+            // A result that was reached stands, even if the connection breaks afterwards.
+            return result != null ? result : stalled(e);
+        }
+    }
+
+    private synchronized void finish() {
+        finished.complete(true);
+        if (timedOut) {
+            Thread.interrupted();
+        }
+    }
+
+    private void abortWhenLate(Connection connection) {
+        if (Waits.doneUninterruptibly(host, finished, timeout)) {
+            return;
+        }
+        // Under the lock, so that a connection that is back in its pool is never aborted.
+        synchronized (this) {
+            if (!finished.isDone()) {
+                timedOut = true;
+                thread.interrupt();
+                try {
+                    connection.abort(Runnable::run);
+                } catch (SQLException e) {
+                    Driver.LOG.log(Level.DEBUG, "a late connection was not aborted", e);
+                }
+            }
+        }
+    }
+
+    /** Runs the work of a step whose row this transaction has inserted. An error of the commit leaves it in doubt. */
+    SqlSteps.Result perform(EffectTables tables, String key, SqlSteps.Work work) throws SQLException {
+        Bytes result;
+        try (LentConnection lent = new LentConnection(tables.connection())) {
+            result = work.run(lent.proxy());
+            if (timedOut) {
+                return late();
+            }
+            tables.store(key, result);
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+            if (timedOut) {
+                return late();
+            }
+            // This throws if the connection was lost, which is no failure of the step.
+            tables.connection().rollback();
+            return repeatable(e) ? stalled(e) : new SqlSteps.Failed(e);
+        }
+        tables.connection().commit();
+        return new SqlSteps.Committed(result);
+    }
+
+    private SqlSteps.Result late() {
+        return new SqlSteps.Failed(new TimeoutException("the step did not finish within " + timeout));
+    }
+
+    private static boolean repeatable(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause ->
+                        cause instanceof SQLException sql && REPEATABLE.contains(String.valueOf(sql.getSQLState())));
+    }
+
+    private static SqlSteps.Stalled stalled(Throwable cause) {
+        return new SqlSteps.Stalled(Names.shown(cause.toString(), 300));
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * The state of the group {@code muster-locks}, and the lease under which this node holds its locks.
- *
- * <p>This package is internal: it may change in any release.
- */
-@NullMarked
-package io.muster.service.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,172 @@
+package io.muster.service.lock.internal;
+
+import io.muster.CallInterruptedException;
+import io.muster.ClusterStatus;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.NotReadyException;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.LockCommand;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Carries a request for a permit to its grant, through lost messages, new leaders and lapsed leases. */
+final class LockRequests {
+    static final int NAMES_MAX = 100_000;
+    static final int WAITERS_MAX = 10_000;
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
+    private final LockTable table;
+    private final LeaseKeeper keeper;
+    private final Host host;
+    private volatile boolean stopping;
+
+    /** The cluster's first answer may take until {@code answerBy}, even if the caller does not wait in the queue. */
+    private record Request(String name, int permits, boolean queue, long waitUntil, long answerBy) {}
+
+    LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, LeaseKeeper keeper) {
+        this.group = group;
+        this.table = table;
+        this.keeper = keeper;
+        this.host = group.host();
+    }
+
+    /** Returns the hold, or empty if others held the lock for the whole wait. */
+    Optional<Hold> acquire(String name, int permits, Duration wait) throws InterruptedException {
+        Request request = new Request(
+                name,
+                permits,
+                wait.isPositive(),
+                Waits.deadline(host, wait),
+                Waits.deadline(host, Waits.max(wait, group.options().timeout())));
+        while (true) {
+            host.sleep(Duration.ZERO);
+            checkRunning();
+            try {
+                checkBounds(name);
+                return attempt(request);
+            } catch (CallInterruptedException e) {
+                Thread.interrupted();
+                throw new InterruptedException(e.getMessage());
+            } catch (MusterException e) {
+                boolean hopeless = !e.retryable() || e instanceof OverloadedException || stopping;
+                if (hopeless || Waits.left(host, request.answerBy()).compareTo(RETRY_AFTER) <= 0) {
+                    throw e;
+                }
+                host.sleep(RETRY_AFTER);
+            }
+        }
+    }
+
+    private void checkRunning() {
+        if (stopping) {
+            throw new NotReadyException(ClusterStatus.Phase.STOPPING, "the node is stopping and takes no locks", null);
+        }
+    }
+
+    private void checkBounds(String name) {
+        String full = group.<@Nullable String>local(() -> {
+            int waiters = table.waiters(name);
+            if (waiters >= WAITERS_MAX) {
+                return "the queue of " + WAITERS_MAX + " requests for the lock '" + Namespace.plain(name) + "'";
+            }
+            return waiters < 0 && table.names() >= NAMES_MAX ? "the table of " + NAMES_MAX + " locks" : null;
+        });
+        if (full != null) {
+            throw new OverloadedException(full, Driver.IDLE, null);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // LeaseKeeper repeats a failed withdrawal
+    private Optional<Hold> attempt(Request request) throws InterruptedException {
+        CompletableFuture<Lease> opening = keeper.lease();
+        if (!Waits.done(host, opening, Waits.left(host, request.answerBy()).plus(RETRY_AFTER))) {
+            throw withoutLease(request);
+        }
+        Lease lease = Waits.result(opening);
+        Hold hold = lease.claim(number -> new Hold(group, lease, number, request.name()));
+        if (hold == null) {
+            throw withoutLease(request);
+        }
+        boolean kept = false;
+        try {
+            checkRunning();
+            kept = send(request, lease, hold) && await(request, hold);
+            return kept ? Optional.of(hold) : Optional.empty();
+        } finally {
+            if (!kept) {
+                hold.withdraw();
+            }
+        }
+    }
+
+    /** Returns whether the claim holds or waits. */
+    private boolean send(Request request, Lease lease, Hold hold) {
+        long sent = host.nanoTime();
+        Duration left = Waits.max(Waits.left(host, request.answerBy()), RETRY_AFTER);
+        CoordinationReply reply = group.call(
+                new LockCommand.Acquire(lease.id(), hold.request(), request.name(), request.permits(), request.queue()),
+                WriteOptions.of(Waits.min(left, group.options().timeout())));
+        if (reply instanceof CoordinationReply.Stale) {
+            keeper.lose(lease);
+            throw withoutLease(request);
+        }
+        lease.renewed(sent);
+        if (reply instanceof CoordinationReply.Claimed claimed) {
+            if (claimed.token() != 0) {
+                hold.granted().complete(claimed.token());
+            }
+            return true;
+        }
+        hold.discard();
+        if (reply instanceof CoordinationReply.Conflict conflict) {
+            throw new ServiceException(
+                    "MUSTER-0802",
+                    ServiceException.Reason.CONFLICT,
+                    "'" + Namespace.plain(request.name()) + "' is in use with " + conflict.permits() + " permits, not "
+                            + request.permits() + ": use the same number everywhere, or another name");
+        }
+        return false;
+    }
+
+    /** Returns whether the claim was granted in time. */
+    private boolean await(Request request, Hold hold) throws InterruptedException {
+        if (!Waits.done(host, hold.granted(), Waits.left(host, request.waitUntil()))) {
+            return false;
+        }
+        if (hold.token() == 0 || !hold.valid()) {
+            checkRunning();
+            throw withoutLease(request);
+        }
+        return true;
+    }
+
+    private ServiceException withoutLease(Request request) {
+        return new ServiceException(
+                "MUSTER-0803",
+                ServiceException.Reason.UNAVAILABLE,
+                "'" + Namespace.plain(request.name()) + "' was not acquired, because node '"
+                        + group.node().id() + "' could not open or renew its lease: try again when it has a quorum");
+    }
+
+    /** Refuses new requests, and ends those that wait. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the claims expire if the withdrawals fail
+    void stop() {
+        stopping = true;
+        for (Hold hold : keeper.holds()) {
+            if (hold.granted().complete(0L)) {
+                hold.withdraw();
+            }
+        }
+    }
+}

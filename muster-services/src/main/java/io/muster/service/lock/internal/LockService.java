@@ -1,0 +1,181 @@
+package io.muster.service.lock.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.Host;
+import io.muster.MusterConfig;
+import io.muster.NotReadyException;
+import io.muster.OverloadedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.lock.ClusterLock;
+import io.muster.service.lock.Held;
+import io.muster.service.lock.Holder;
+import io.muster.service.lock.LockStatus;
+import io.muster.service.lock.Locks;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Implements {@link Locks} on one node, and runs the campaigns of singletons and schedules. */
+public final class LockService implements Locks {
+    private static final int PERMITS_MAX = 10_000;
+    private static final int PAGE_MAX = 1000;
+    private static final int CAMPAIGNS_MAX = 10_000;
+
+    private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
+    private final LockTable table;
+    private final Host host;
+    private final LeaseKeeper keeper;
+    private final LockRequests requests;
+    private final Driver expirer;
+    private final Runnable unsubscribe;
+    private final Set<Campaign> campaigns = new LinkedHashSet<>();
+    private boolean stopping;
+
+    /** Starts the threads that renew this node's lease and, on the leader, expire the others. */
+    public LockService(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table) {
+        MusterConfig config = group.node().config();
+        Duration ttl = config.duration(ConfigKeys.named("muster.lease.ttl"))
+                .orElse(config.timing().electionTimeout().multipliedBy(3));
+        this.group = group;
+        this.table = table;
+        this.host = group.host();
+        this.keeper = new LeaseKeeper(group, table, ttl);
+        this.requests = new LockRequests(group, table, keeper);
+        this.expirer = new Driver(host, "muster-lease-expiry");
+        // The keeper compares the whole state at each renewal, so a gap in the notices needs no action.
+        this.unsubscribe = group.subscribe(keeper::onNotice, () -> {});
+        keeper.start();
+        expirer.start(new LeaseExpirer(group, table, ttl)::step);
+    }
+
+    private static String stored(String name) {
+        return Namespace.LOCK.qualify(Names.check("lock", name));
+    }
+
+    @Override
+    public ClusterLock lock(String name) {
+        return semaphore(name, 1);
+    }
+
+    @Override
+    public ClusterLock semaphore(String name, int permits) {
+        WorkflowThread.forbid("a lock");
+        String stored = stored(name);
+        if (permits < 1 || permits > PERMITS_MAX) {
+            throw new IllegalArgumentException(
+                    "semaphore '" + name + "' with " + permits + " permits: use 1 to " + PERMITS_MAX);
+        }
+        return new ClusterLock() {
+            @Override
+            public Held acquire(Duration wait) throws InterruptedException, TimeoutException {
+                WorkflowThread.forbid("a lock");
+                return requests.acquire(stored, permits, wait)
+                        .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait));
+            }
+
+            @Override
+            public Optional<Held> tryAcquire() {
+                WorkflowThread.forbid("a lock");
+                try {
+                    return requests.acquire(stored, permits, Duration.ZERO).map(Held.class::cast);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return Optional.empty();
+                }
+            }
+        };
+    }
+
+    @Override
+    public Optional<Holder> holder(String name) {
+        String stored = stored(name);
+        return group.read(() -> table.holder(stored));
+    }
+
+    @Override
+    public Optional<LockStatus> status(String name) {
+        String stored = stored(name);
+        return group.read(() -> table.status(stored));
+    }
+
+    @Override
+    public List<LockStatus> list(String after, int limit) {
+        if (limit < 1 || limit > PAGE_MAX) {
+            throw new IllegalArgumentException("a page of " + limit + " locks: use 1 to " + PAGE_MAX);
+        }
+        return group.read(() -> table.list(Namespace.LOCK, after, limit));
+    }
+
+    @Override
+    public AutoCloseable campaign(String name, Consumer<Held> onElected) {
+        WorkflowThread.forbid("an election");
+        return start(stored(name), tenure -> {
+            // The callback has no other way to learn that the campaign is closing.
+            tenure.onCancel(tenure.hold()::lose);
+            onElected.accept(tenure.hold());
+            while (!tenure.cancelled()) {
+                tenure.sleep(Duration.ofDays(1));
+            }
+        });
+    }
+
+    /** Starts a campaign for a stored name. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
+    public Campaign start(String stored, Campaign.Work work) {
+        Campaign campaign = new Campaign(host, requests, stored, work);
+        synchronized (this) {
+            if (stopping) {
+                throw new NotReadyException(ClusterStatus.Phase.STOPPING, "the node is stopping", null);
+            }
+            if (campaigns.size() >= CAMPAIGNS_MAX) {
+                throw new OverloadedException(
+                        "the table of " + CAMPAIGNS_MAX + " elections, singletons and schedules", Driver.IDLE, null);
+            }
+            campaigns.add(campaign);
+            campaign.start();
+        }
+        campaign.finished().thenRun(() -> forget(campaign));
+        return campaign;
+    }
+
+    private synchronized void forget(Campaign campaign) {
+        campaigns.remove(campaign);
+    }
+
+    /** Cancels all campaigns, and renews the lease until all holders have finished or their time has passed. */
+    public void stop() {
+        List<Campaign> running;
+        synchronized (this) {
+            stopping = true;
+            running = List.copyOf(campaigns);
+        }
+        long deadline = Waits.deadline(host, Campaign.GRACE);
+        running.forEach(Campaign::cancel);
+        running.forEach(campaign -> await(campaign.finished(), deadline));
+        running.forEach(Campaign::interrupt);
+        long last = Waits.deadline(host, Campaign.AFTER_INTERRUPT);
+        running.forEach(campaign -> await(campaign.finished(), last));
+        // Only now, because a singleton may need a lock in order to finish.
+        requests.stop();
+        keeper.holds().forEach(hold -> await(hold.ended(), deadline));
+        keeper.stop();
+        expirer.stop();
+        unsubscribe.run();
+    }
+
+    private void await(CompletableFuture<?> future, long deadline) {
+        Waits.doneUninterruptibly(host, future, Waits.left(host, deadline));
+    }
+}

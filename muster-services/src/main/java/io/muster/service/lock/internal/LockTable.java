@@ -1,0 +1,262 @@
+package io.muster.service.lock.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.Tokens;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.LockCommand;
+import io.muster.service.lock.Holder;
+import io.muster.service.lock.LockStatus;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated leases and their claims. A claim is a request that holds a permit or waits for one. */
+public final class LockTable {
+    private final Table<Long, LeaseRow> leases;
+    private final Table<ClaimId, Claim> claims;
+    private final Counter arrivals;
+    private final Tokens tokens;
+    private final BiConsumer<String, ApplyContext> onVacated;
+    private final Map<String, Long> leaseByNode = new HashMap<>();
+    private final Map<Long, TreeSet<Long>> requestsByLease = new HashMap<>();
+    private final TreeMap<String, Line> lines = new TreeMap<>();
+
+    record LeaseRow(String node, long ttlMillis, long renewals) {}
+
+    record ClaimId(long lease, long request) {}
+
+    /** The token is 0 while the claim waits. */
+    record Claim(String name, int permits, long arrival, long token, long since) {}
+
+    /** The notice of a grant to a claim that has waited. */
+    record Granted(long lease, long request, long token) {}
+
+    /** The claims on one name, by arrival. */
+    private static final class Line {
+        final int permits;
+        final TreeMap<Long, ClaimId> holding = new TreeMap<>();
+        final TreeMap<Long, ClaimId> waiting = new TreeMap<>();
+
+        Line(int permits) {
+            this.permits = permits;
+        }
+
+        Map<Long, ClaimId> sideOf(Claim claim) {
+            return claim.token() == 0 ? waiting : holding;
+        }
+    }
+
+    /** Declares the tables. The callback runs in apply when the last claim on a name ends. */
+    public LockTable(Tables tables, BiConsumer<String, ApplyContext> onVacated) {
+        this.leases = tables.table("leases", Long.class, LeaseRow.class);
+        this.claims = tables.table("claims", ClaimId.class, Claim.class);
+        this.arrivals = tables.counter("arrivals");
+        this.tokens = tables.tokens();
+        this.onVacated = onVacated;
+        leases.index((id, before, after) -> {
+            if (after != null) {
+                leaseByNode.put(after.node(), id);
+            } else if (before != null) {
+                leaseByNode.remove(before.node());
+            }
+        });
+        claims.index(this::index);
+    }
+
+    private void index(ClaimId id, @Nullable Claim before, @Nullable Claim after) {
+        Claim any = Objects.requireNonNull(after == null ? before : after);
+        Line line = lines.computeIfAbsent(any.name(), name -> new Line(any.permits()));
+        TreeSet<Long> requests = requestsByLease.computeIfAbsent(id.lease(), lease -> new TreeSet<>());
+        if (before != null) {
+            line.sideOf(before).remove(before.arrival());
+            requests.remove(id.request());
+        }
+        if (after != null) {
+            line.sideOf(after).put(after.arrival(), id);
+            requests.add(id.request());
+        }
+        if (line.holding.isEmpty() && line.waiting.isEmpty()) {
+            lines.remove(any.name());
+        }
+        if (requests.isEmpty()) {
+            requestsByLease.remove(id.lease());
+        }
+    }
+
+    /** Applies a command. */
+    public CoordinationReply apply(LockCommand command, ApplyContext context) {
+        return switch (command) {
+            case LockCommand.Open open -> open(open, context);
+            case LockCommand.Renew renew -> renew(renew.lease(), context);
+            case LockCommand.Expire expire -> expire(expire, context);
+            case LockCommand.Acquire acquire -> acquire(acquire, context);
+            case LockCommand.Release release -> release(release, context);
+        };
+    }
+
+    private CoordinationReply open(LockCommand.Open open, ApplyContext context) {
+        Long previous = leaseByNode.get(open.node());
+        if (previous != null) {
+            if (previous != open.replaces()) {
+                return new CoordinationReply.Occupied(previous);
+            }
+            end(previous, context);
+        }
+        long id = tokens.next(context);
+        leases.put(id, new LeaseRow(open.node(), open.ttlMillis(), 0));
+        return new CoordinationReply.Opened(id);
+    }
+
+    private CoordinationReply renew(long id, ApplyContext context) {
+        LeaseRow lease = leases.find(id);
+        if (lease == null) {
+            return new CoordinationReply.Stale();
+        }
+        leases.put(id, new LeaseRow(lease.node(), lease.ttlMillis(), lease.renewals() + 1));
+        return done(context);
+    }
+
+    private CoordinationReply expire(LockCommand.Expire expire, ApplyContext context) {
+        LeaseRow lease = leases.find(expire.lease());
+        if (lease == null || lease.renewals() != expire.renewals()) {
+            return new CoordinationReply.Stale();
+        }
+        end(expire.lease(), context);
+        return done(context);
+    }
+
+    /** All claims go before any grant, so that no permit passes to the lease that ends. */
+    private void end(long lease, ApplyContext context) {
+        leases.remove(lease);
+        Set<String> names = new TreeSet<>();
+        for (long request : List.copyOf(requestsOf(lease))) {
+            names.add(Objects.requireNonNull(claims.remove(new ClaimId(lease, request)))
+                    .name());
+        }
+        names.forEach(name -> advance(name, context));
+    }
+
+    private CoordinationReply acquire(LockCommand.Acquire acquire, ApplyContext context) {
+        if (renew(acquire.lease(), context) instanceof CoordinationReply.Stale stale) {
+            return stale;
+        }
+        ClaimId id = new ClaimId(acquire.lease(), acquire.request());
+        Claim known = claims.find(id);
+        if (known != null) {
+            return new CoordinationReply.Claimed(known.token());
+        }
+        Line line = lines.get(acquire.name());
+        if (line != null && line.permits != acquire.permits()) {
+            return new CoordinationReply.Conflict(line.permits);
+        }
+        boolean free = line == null || line.holding.size() < line.permits;
+        if (!free && !acquire.queue()) {
+            return new CoordinationReply.Busy();
+        }
+        long token = free ? tokens.next(context) : 0;
+        claims.put(id, new Claim(acquire.name(), acquire.permits(), arrivals.next(), token, now(context)));
+        return new CoordinationReply.Claimed(token);
+    }
+
+    private CoordinationReply release(LockCommand.Release release, ApplyContext context) {
+        Claim claim = claims.remove(new ClaimId(release.lease(), release.request()));
+        if (claim != null) {
+            advance(claim.name(), context);
+        }
+        return done(context);
+    }
+
+    private void advance(String name, ApplyContext context) {
+        Line line = lines.get(name);
+        if (line == null) {
+            onVacated.accept(name, context);
+            return;
+        }
+        while (line.holding.size() < line.permits && !line.waiting.isEmpty()) {
+            ClaimId id = line.waiting.firstEntry().getValue();
+            long token = tokens.next(context);
+            claims.put(id, new Claim(name, line.permits, claims.require(id).arrival(), token, now(context)));
+            context.publish(new Granted(id.lease(), id.request(), token));
+        }
+    }
+
+    private static long now(ApplyContext context) {
+        return context.time().toEpochMilli();
+    }
+
+    private static CoordinationReply done(ApplyContext context) {
+        return new CoordinationReply.Done(now(context));
+    }
+
+    private Set<Long> requestsOf(long lease) {
+        TreeSet<Long> requests = requestsByLease.get(lease);
+        return requests == null ? Set.of() : requests;
+    }
+
+    /** Returns the token of each claim of a lease by request, 0 for one that waits. */
+    Map<Long, Long> claimsOf(long lease) {
+        Map<Long, Long> found = new LinkedHashMap<>();
+        requestsOf(lease)
+                .forEach(request -> found.put(
+                        request, claims.require(new ClaimId(lease, request)).token()));
+        return found;
+    }
+
+    Map<Long, LeaseRow> leases() {
+        Map<Long, LeaseRow> copy = new TreeMap<>();
+        leaseByNode.values().forEach(id -> copy.put(id, leases.require(id)));
+        return copy;
+    }
+
+    int names() {
+        return lines.size();
+    }
+
+    /** Returns the length of a name's queue, or -1 if the name has no claim. */
+    int waiters(String name) {
+        Line line = lines.get(name);
+        return line == null ? -1 : line.waiting.size();
+    }
+
+    /** Returns the state of a stored name; empty if it has no claim. */
+    public Optional<LockStatus> status(String name) {
+        return Optional.ofNullable(lines.get(name)).map(line -> status(name, line));
+    }
+
+    /** Returns the first holder of a stored name. */
+    public Optional<Holder> holder(String name) {
+        return Optional.ofNullable(lines.get(name))
+                .map(line -> holder(line.holding.firstEntry().getValue()));
+    }
+
+    /** Returns the names of a namespace that follow a user's name, in order. */
+    public List<LockStatus> list(Namespace space, String after, int limit) {
+        return lines.tailMap(space.qualify(after), false).entrySet().stream()
+                .takeWhile(line -> space.contains(line.getKey()))
+                .limit(limit)
+                .map(line -> status(line.getKey(), line.getValue()))
+                .toList();
+    }
+
+    private LockStatus status(String name, Line line) {
+        List<Holder> holders = line.holding.values().stream().map(this::holder).toList();
+        return new LockStatus(Namespace.plain(name), line.permits, holders, line.waiting.size());
+    }
+
+    private Holder holder(ClaimId id) {
+        Claim claim = claims.require(id);
+        return new Holder(leases.require(id.lease()).node(), claim.token(), Instant.ofEpochMilli(claim.since()));
+    }
+}

@@ -1,0 +1,54 @@
+package io.muster.service.lock.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The time for which a {@link Campaign} holds its lock. */
+public final class Tenure {
+    private final Host host;
+    private final Hold hold;
+    private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+    private volatile boolean interrupted;
+
+    Tenure(Host host, Hold hold) {
+        this.host = host;
+        this.hold = hold;
+    }
+
+    /** Returns the hold. */
+    public Hold hold() {
+        return hold;
+    }
+
+    /** Returns whether the work must end, because the lock is lost or the campaign is closing. */
+    public boolean cancelled() {
+        return cancelled.isDone() || !hold.valid();
+    }
+
+    /** Returns whether the work was cut short: the lock is lost, or its time to finish has passed. */
+    public boolean aborted() {
+        return interrupted || !hold.valid();
+    }
+
+    /** Waits for a time or until the tenure is cancelled. */
+    public void sleep(Duration time) throws InterruptedException {
+        Waits.done(host, cancelled, time);
+    }
+
+    /** Runs an action, which must not block, when the tenure is cancelled. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the actions only signal
+    public void onCancel(Runnable action) {
+        cancelled.thenRun(action);
+    }
+
+    void cancel() {
+        cancelled.complete(true);
+    }
+
+    void abort() {
+        interrupted = true;
+        cancel();
+    }
+}

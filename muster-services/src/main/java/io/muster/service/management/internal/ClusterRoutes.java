@@ -1,0 +1,265 @@
+package io.muster.service.management.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.GroupException;
+import io.muster.Member;
+import io.muster.MemberChange;
+import io.muster.MusterNode;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.internal.Names;
+import io.muster.service.management.NodeInfo;
+import io.muster.service.management.NodeLoad;
+import io.muster.service.sharding.PlacementStatus;
+import io.muster.service.sharding.ShardStatus;
+import io.muster.service.sharding.Sharding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** The routes for members, leaders, shards, snapshots and backups. */
+final class ClusterRoutes {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final Services services;
+    private final MusterNode node;
+    private final Instant started;
+    private final AtomicBoolean backingUp = new AtomicBoolean();
+
+    ClusterRoutes(Services services, Instant started) {
+        this.services = services;
+        this.node = services.node();
+        this.started = started;
+    }
+
+    List<Route> routes() {
+        return Stream.of(clusterRoutes(), nodeRoutes(), placementRoutes())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<Route> placementRoutes() {
+        return List.of(
+                Route.get(
+                        "placement",
+                        "",
+                        "Shows which nodes hold which shards.",
+                        PlacementStatus.class,
+                        in -> services.runsShards()
+                                ? services.sharding().placement()
+                                : new PlacementStatus(false, true, Optional.empty(), List.of(), List.of())),
+                Route.change(
+                        "placement/drain",
+                        "node!",
+                        "Starts to move all shards off a member, until it restarts.",
+                        in -> services.sharding().setDraining(in.text("node"), true)),
+                Route.change(
+                        "placement/resume",
+                        "node!",
+                        "Lets a drained member take shards again.",
+                        in -> services.sharding().setDraining(in.text("node"), false)));
+    }
+
+    private List<Route> clusterRoutes() {
+        PeerViews peers = new PeerViews(node);
+        return List.of(
+                Route.get("node", "", "Describes this node and all its groups.", NodeInfo.class, this::info),
+                Route.list(
+                        "members",
+                        "group",
+                        "Lists the members as the leader sees them, if it is reachable.",
+                        Member.class,
+                        in -> peers.members(group(in))),
+                Route.list(
+                        "load",
+                        "",
+                        "Lists the write and commit counters of the members that answer.",
+                        NodeLoad.class,
+                        in -> peers.loads(group(in))),
+                Route.change(
+                        "members/add",
+                        "id! address! learner",
+                        "Adds a node to all groups; unless it is to stay a learner, it votes once it has caught up.",
+                        in -> change(in, in.flag("learner") ? MemberChange.Kind.ADD_LEARNER : MemberChange.Kind.ADD)),
+                Route.change(
+                        "members/promote",
+                        "id!",
+                        "Makes a learner a voter in all groups.",
+                        in -> change(in, MemberChange.Kind.PROMOTE)),
+                Route.change(
+                        "members/demote",
+                        "id!",
+                        "Makes a voter a learner in all groups.",
+                        in -> change(in, MemberChange.Kind.DEMOTE)),
+                Route.change(
+                        "members/remove",
+                        "id!",
+                        "Removes a member from all groups.",
+                        in -> change(in, MemberChange.Kind.REMOVE)),
+                Route.change(
+                        "leadership/transfer",
+                        "group to",
+                        "Moves a group's leadership to a voter, by default the best.",
+                        this::transfer));
+    }
+
+    private List<Route> nodeRoutes() {
+        return List.of(
+                Route.change(
+                        "drain",
+                        "node",
+                        "Moves all leaderships away from this node, and sets its shard weight to 0.",
+                        this::drain),
+                Route.list(
+                        "shards",
+                        "",
+                        "Lists the shards.",
+                        ShardStatus.class,
+                        in -> services.runsShards() ? services.sharding().status() : List.of()),
+                Route.change(
+                        "shards/weight",
+                        "weight! node",
+                        "Sets this node's shard weight until it restarts.",
+                        this::setWeight),
+                Route.change(
+                        "snapshot", "group", "Takes a snapshot of one group, or of all, on this node.", this::snapshot),
+                new Route(
+                        "POST",
+                        "backup",
+                        "Streams a backup of all groups.",
+                        Route.names(""),
+                        byte[].class,
+                        false,
+                        in -> BackupDownload.start(services, in.timeout(), backingUp)));
+    }
+
+    private NodeInfo info(Arguments in) {
+        List<ClusterStatus> groups = groups();
+        Optional<String> reason = groups.stream()
+                .filter(group -> !group.ready())
+                .findFirst()
+                .map(group -> group.reason() + " (group " + group.group() + ")")
+                .or(() ->
+                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
+        List<String> running = Stream.of(Service.values())
+                .filter(services::runs)
+                .map(service -> service.name().toLowerCase(Locale.ROOT))
+                .toList();
+        return new NodeInfo(
+                node.id(),
+                node.config().node().clusterName(),
+                started,
+                reason,
+                running,
+                in.caller.level() == Access.Level.ADMIN,
+                groups);
+    }
+
+    private List<ClusterStatus> groups() {
+        List<ClusterStatus> groups = new ArrayList<>();
+        for (String name : node.groups()) {
+            try {
+                groups.add(name.equals(MusterNode.DEFAULT_GROUP) ? 0 : groups.size(), node.glance(name));
+            } catch (IllegalArgumentException | GroupException e) {
+                // The group was deleted meanwhile.
+            }
+        }
+        return groups;
+    }
+
+    private String group(Arguments in) {
+        List<String> groups = node.groups();
+        String name = in.text("group");
+        if (name.isEmpty()) {
+            return groups.contains(MusterNode.DEFAULT_GROUP) ? MusterNode.DEFAULT_GROUP : groups.getFirst();
+        } else if (!groups.contains(name)) {
+            throw new Rejection(
+                    404,
+                    "there is no group '" + Names.shown(name, 64) + "': use one of "
+                            + Names.shown(groups.toString(), 400));
+        }
+        return name;
+    }
+
+    private void change(Arguments in, MemberChange.Kind kind) {
+        node.administration().change(List.of(new MemberChange(in.text("id"), kind, in.text("address"))), in.timeout());
+    }
+
+    private void transfer(Arguments in) {
+        if (in.text("to").isEmpty()) {
+            node.administration().stepDown(group(in), in.timeout());
+        } else {
+            node.administration().transfer(group(in), in.text("to"), in.timeout());
+        }
+    }
+
+    private void snapshot(Arguments in) {
+        long deadline = node.host().nanoTime() + in.timeout().toNanos();
+        List<String> held = node.groups().stream()
+                .filter(name -> node.group(name).isLocal())
+                .toList();
+        for (String group : in.text("group").isEmpty() ? held : List.of(group(in))) {
+            node.administration().snapshot(group, left(deadline));
+        }
+    }
+
+    private Duration left(long deadline) {
+        return Duration.ofNanos(Math.max(1_000_000, deadline - node.host().nanoTime()));
+    }
+
+    /** A load balancer may send a request to any node. */
+    private void checkTarget(Arguments in) {
+        if (!in.text("node").isEmpty() && !in.text("node").equals(node.id())) {
+            throw new Rejection(
+                    409,
+                    "this is node '" + node.id() + "', not '" + Names.shown(in.text("node"), 128)
+                            + "': call that node's own address");
+        }
+    }
+
+    private void setWeight(Arguments in) {
+        checkTarget(in);
+        if (!services.runsShards()) {
+            throw new Rejection(404, "node '" + node.id() + "' runs no shards, so it has no weight");
+        }
+        services.sharding().setWeight(in.number("weight", 0));
+    }
+
+    private void drain(Arguments in) {
+        checkTarget(in);
+        long deadline = node.host().nanoTime() + in.timeout().toNanos();
+        Optional<Sharding> shards = services.runsShards() ? Optional.of(services.sharding()) : Optional.empty();
+        int weight = shards.map(Sharding::weight).orElse(0);
+        try {
+            if (shards.isPresent()) {
+                handOver(shards.get(), deadline - in.timeout().toNanos() / 2);
+            }
+            for (String group : node.groups()) {
+                if (node.glance(group).inLeaderRole()) {
+                    node.administration().stepDown(group, left(deadline));
+                }
+            }
+        } catch (RuntimeException e) {
+            shards.ifPresent(sharding -> sharding.setWeight(weight));
+            throw e;
+        }
+    }
+
+    /** The balancer lets a shard's work finish before it moves the leader, so it gets the first chance. */
+    private void handOver(Sharding shards, long deadline) {
+        shards.setWeight(0);
+        try {
+            while (deadline - node.host().nanoTime() > 0
+                    && shards.status().stream().anyMatch(shard -> shard.leader().equals(Optional.of(node.id())))) {
+                node.host().sleep(PAUSE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.muster.service.management.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.Outcome;
+import io.muster.service.Services;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.json.Json;
+import io.muster.service.management.ManagementEvent;
+import io.muster.service.management.Setting;
+import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Answers the requests below {@code /muster}: it authorizes, limits, routes and audits them. Thread-safe. */
+public final class ManagementApi {
+    private static final Logger AUDIT = System.getLogger("io.muster.audit");
+    private static final Map<String, String> FILES = Map.of(
+            "index.html", "text/html", "app.js", "text/javascript", "app.css", "text/css", "icon.svg", "image/svg+xml");
+
+    private final Map<String, Route> routes = new TreeMap<>();
+    private final Access access;
+    private final EventLog events;
+    private final long perMinute;
+    private final RateLimit changes;
+    private final RateLimit refusals;
+    private final AtomicLong unlogged = new AtomicLong();
+
+    /**
+     * Starts to record a node's events.
+     *
+     * @param services the running services, which may be none
+     * @param configured returns the value and source of a key that is set; called only here
+     */
+    public ManagementApi(Services services, Function<String, Optional<Setting>> configured) {
+        MusterNode node = services.node();
+        Instant started = node.host().clock().instant();
+        access = new Access(node.config());
+        EventLog log = new EventLog(node.host(), started);
+        events = log;
+        perMinute = node.config()
+                .number(ConfigKeys.named("muster.management.changes-per-minute"))
+                .orElseThrow();
+        changes = new RateLimit(node.host()::nanoTime, perMinute);
+        refusals = new RateLimit(node.host()::nanoTime, 60);
+        node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
+        List<Setting> settings = settings(node.config(), configured);
+        List<Route> all = new ArrayList<>(new ClusterRoutes(services, started).routes());
+        all.addAll(new ServiceRoutes(services).routes());
+        all.add(Route.list(
+                "config",
+                "",
+                "Lists this node's configuration with sources; secrets are masked.",
+                Setting.class,
+                in -> settings));
+        all.add(Route.list(
+                "events/recent",
+                "after",
+                "Lists this node's last 1,024 events.",
+                ManagementEvent.class,
+                in -> log.after(in.text("after"))));
+        all.add(Route.get(
+                "events",
+                "after",
+                "Streams this node's events for a minute; honors Last-Event-ID.",
+                String.class,
+                in -> {
+                    String resumed = in.request.header("Last-Event-ID");
+                    return log.stream(resumed.isEmpty() ? in.text("after") : resumed);
+                }));
+        all.add(Route.get("openapi.json", "", "Returns this description.", Map.class, in -> OpenApi.describe(all)));
+        all.forEach(route -> routes.put(route.path(), route));
+    }
+
+    private static List<Setting> settings(MusterConfig config, Function<String, Optional<Setting>> configured) {
+        Map<String, Setting> settings = new TreeMap<>();
+        config.beans().keySet().forEach(name -> configured.apply(name).ifPresent(set -> settings.put(name, set)));
+        for (ConfigKeys.Key key : ConfigKeys.all()) {
+            settings.put(
+                    key.name(),
+                    configured
+                            .apply(key.name())
+                            .map(set -> key.secret() ? new Setting(key.name(), "***", set.source()) : set)
+                            .orElseGet(() -> new Setting(key.name(), key.unset().under(config.preset()), "default")));
+        }
+        return List.copyOf(settings.values());
+    }
+
+    /** Answers a request. Failures become responses. */
+    public ApiResponse handle(ApiRequest request) {
+        boolean change = !request.method().equals("GET");
+        if (!change && (request.path().equals("ui") || request.path().startsWith("ui/"))) {
+            return dashboard(request.path());
+        }
+        Arguments arguments = new Arguments(request, access.identify(request));
+        boolean admitted = false;
+        String result = "done";
+        ApiResponse response;
+        try {
+            Access.check(arguments.caller, request);
+            if (change && !changes.tryAcquire()) {
+                throw new Rejection(
+                        429,
+                        "more than " + perMinute
+                                + " changes a minute: wait, or raise muster.management.changes-per-minute");
+            }
+            admitted = true;
+            Route route = route(request);
+            arguments.read(route);
+            Object value = route.action().apply(arguments);
+            response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, value);
+        } catch (RuntimeException e) {
+            ApiResponse.Failure failure = failure(e);
+            result = failure.code();
+            int status = e instanceof Rejection rejection
+                    ? rejection.status
+                    : e instanceof MusterException known
+                            ? HttpStatus.of(known)
+                            : e instanceof IllegalArgumentException ? 400 : 500;
+            response = ApiResponse.error(status, failure.code(), failure.outcome(), failure.message());
+        }
+        if (change || (!admitted && !request.header("Authorization").isEmpty())) {
+            audit(arguments, admitted, response.status(), result);
+        }
+        return response;
+    }
+
+    private static ApiResponse.Failure failure(RuntimeException e) {
+        if (e instanceof MusterException known) {
+            return new ApiResponse.Failure(known.code(), known.outcome(), String.valueOf(known.getMessage()));
+        } else if (e instanceof Rejection || e instanceof IllegalArgumentException) {
+            String code = e instanceof Rejection rejection ? rejection.code : "MUSTER-0772";
+            return new ApiResponse.Failure(code, Outcome.DEFINITE, code + " " + e.getMessage());
+        }
+        System.getLogger("io.muster").log(Level.WARNING, "MUSTER-0776 a management request failed", e);
+        return new ApiResponse.Failure(
+                "MUSTER-0776", Outcome.UNKNOWN, "MUSTER-0776 the request failed: see the node's log");
+    }
+
+    private Route route(ApiRequest request) {
+        Route route = routes.get(request.path().replaceAll("/$", ""));
+        if (route == null) {
+            throw new Rejection(
+                    404, "there is no route '" + Names.shown(request.path(), 60) + "': see /muster/openapi.json");
+        } else if (!route.method().equals(request.method())) {
+            throw new Rejection(405, "use " + route.method() + " for /muster/" + route.path());
+        }
+        return route;
+    }
+
+    /** Refused requests have their own limit, so that they neither flood the log nor block an administrator. */
+    private void audit(Arguments arguments, boolean admitted, int status, String result) {
+        if (!admitted && !refusals.tryAcquire()) {
+            unlogged.incrementAndGet();
+            return;
+        }
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("caller", arguments.caller.name());
+        entry.put("route", Names.shown(arguments.request.path(), 60));
+        entry.put("arguments", arguments.values);
+        entry.put("status", status);
+        entry.put("result", result);
+        if (admitted) {
+            events.add(ManagementEvent.CHANGE, entry);
+        }
+        long skipped = unlogged.getAndSet(0);
+        if (skipped > 0) {
+            entry.put("refusalsNotLogged", skipped);
+        }
+        AUDIT.log(admitted ? Level.INFO : Level.WARNING, Json.write(entry));
+    }
+
+    /** The files are the same for every cluster and hold no data, so the sign-in form needs no credentials. */
+    private static ApiResponse dashboard(String path) {
+        if (path.equals("ui/")) {
+            return ApiResponse.json(302, Map.of()).with("Location", "../ui");
+        }
+        String name = path.equals("ui") ? "index.html" : path.substring(3);
+        String type = FILES.get(name);
+        if (type == null) {
+            return ApiResponse.error(
+                    404, "MUSTER-0772", Outcome.DEFINITE, "MUSTER-0772 the dashboard has no such file");
+        }
+        return ApiResponse.of(200, type + "; charset=utf-8", out -> {
+            try (InputStream in = Objects.requireNonNull(ManagementApi.class.getResourceAsStream(name), name)) {
+                in.transferTo(out);
+            }
+        });
+    }
+}

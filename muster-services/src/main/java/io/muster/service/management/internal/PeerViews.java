@@ -1,0 +1,88 @@
+package io.muster.service.management.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.Member;
+import io.muster.MusterNode;
+import io.muster.service.internal.json.Json;
+import io.muster.service.management.NodeLoad;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Asks other members for what only they know, so that every node can show the whole cluster. */
+final class PeerViews {
+    private static final String STATUS = "muster.management.status";
+    private static final String LOAD = "muster.management.load";
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private final MusterNode node;
+
+    /** Starts to answer the same questions. */
+    PeerViews(MusterNode node) {
+        this.node = node;
+        serve(STATUS, node::glance);
+        serve(LOAD, unused -> load(node));
+    }
+
+    private void serve(String topic, Function<String, Record> answer) {
+        node.requests().serve(topic, body -> {
+            CompletableFuture<byte[]> reply = new CompletableFuture<>();
+            return reply.completeAsync(
+                    () -> Json.write(answer.apply(new String(body, StandardCharsets.UTF_8)))
+                            .getBytes(StandardCharsets.UTF_8),
+                    task -> node.host().start("muster-management", task));
+        });
+    }
+
+    private static NodeLoad load(MusterNode node) {
+        Map<String, Long> metrics = node.metrics();
+        return new NodeLoad(
+                node.id(),
+                metrics.getOrDefault("muster_raft_proposals_total{outcome=\"applied\"}", 0L),
+                metrics.getOrDefault("muster_commit_latency_microseconds_count", 0L),
+                metrics.getOrDefault("muster_commit_latency_microseconds_sum", 0L));
+    }
+
+    /** Only the leader knows the lag. Without its answer, the members are those that this node sees. */
+    List<Member> members(String group) {
+        ClusterStatus local = node.glance(group);
+        String leader = local.leaderId();
+        return leader == null || leader.equals(node.id())
+                ? local.members()
+                : await(ask(leader, STATUS, group), ClusterStatus.class)
+                        .orElse(local)
+                        .members();
+    }
+
+    /** Returns the load of the members of a group that answer in time. */
+    List<NodeLoad> loads(String group) {
+        List<CompletableFuture<byte[]>> replies = node.glance(group).members().stream()
+                .map(member -> ask(member.id(), LOAD, ""))
+                .toList();
+        return replies.stream()
+                .flatMap(reply -> await(reply, NodeLoad.class).stream())
+                .toList();
+    }
+
+    private CompletableFuture<byte[]> ask(String member, String topic, String text) {
+        return node.requests().send(member, topic, text.getBytes(StandardCharsets.UTF_8), PATIENCE);
+    }
+
+    private <T> Optional<T> await(CompletableFuture<byte[]> reply, Class<T> type) {
+        try {
+            return Optional.of(
+                    Json.as(Json.parse(new String(node.host().await(reply, PATIENCE), StandardCharsets.UTF_8)), type));
+        } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.muster.service.management.internal;
+
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.Names;
+import io.muster.service.lock.LockStatus;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.RunRecord;
+import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.topic.TopicStatus;
+import io.muster.service.topic.Topics;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.Workflows;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The routes of the services. Those of a service that this node does not run answer 404. */
+record ServiceRoutes(Services services) {
+    List<Route> routes() {
+        return Stream.of(tasks(), workflowRoutes(), topicRoutes(), deadLetters())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<Route> tasks() {
+        return List.of(
+                Route.list(
+                        "locks",
+                        "after limit",
+                        "Lists the held locks, semaphores and elections by name.",
+                        LockStatus.class,
+                        in -> with(Service.LOCKS).locks().list(in.text("after"), in.number("limit", 100))),
+                Route.list(
+                        "singletons", "", "Lists the running singletons.", LockStatus.class, in -> with(Service.LOCKS)
+                                .singletons()
+                                .list()),
+                Route.list("schedules", "", "Lists the schedules.", ScheduleStatus.class, in -> schedules()
+                        .list()),
+                Route.list(
+                        "schedules/records",
+                        "name!",
+                        "Returns the last 100 records of a schedule.",
+                        RunRecord.class,
+                        in -> schedules().records(in.text("name"))),
+                Route.change("schedules/pause", "name!", "Pauses a schedule.", in -> schedules()
+                        .pause(in.text("name"))),
+                Route.change("schedules/resume", "name!", "Ends the pause of a schedule.", in -> schedules()
+                        .resume(in.text("name"))),
+                Route.change("schedules/trigger", "name!", "Requests one run.", in -> schedules()
+                        .trigger(in.text("name"))));
+    }
+
+    private List<Route> workflowRoutes() {
+        return List.of(
+                Route.get(
+                        "workflows",
+                        "type state prefix after limit",
+                        "Lists executions by type and key.",
+                        WorkflowPage.class,
+                        in -> workflows()
+                                .list(WorkflowQuery.ALL
+                                        .withType(in.text("type"))
+                                        .withState(in.choice("state", WorkflowState.class)
+                                                .orElse(null))
+                                        .withKeyPrefix(in.text("prefix"))
+                                        .withCursor(in.text("after"))
+                                        .withLimit(in.number("limit", 100)))),
+                Route.get(
+                        "workflows/execution",
+                        "type! key!",
+                        "Describes an execution.",
+                        WorkflowInfo.class,
+                        in -> execution(in).describe()),
+                Route.list(
+                        "workflows/history",
+                        "type! key!",
+                        "Lists the steps of an execution.",
+                        HistoryEntry.class,
+                        in -> execution(in).history()),
+                Route.change(
+                        "workflows/cancel",
+                        "type! key!",
+                        "Cancels an execution; its compensations run.",
+                        in -> execution(in).cancel()),
+                Route.change(
+                        "workflows/terminate",
+                        "type! key! reason",
+                        "Ends an execution without compensations.",
+                        in -> execution(in)
+                                .terminate(
+                                        in.text("reason").isEmpty()
+                                                ? "terminated by " + in.caller.name()
+                                                : in.text("reason"))),
+                Route.change("workflows/resume", "type! key!", "Replays a parked execution.", in -> execution(in)
+                        .resume()));
+    }
+
+    private List<Route> topicRoutes() {
+        return List.of(
+                Route.list(
+                        "topics",
+                        "",
+                        "Lists the durable topics with their consumers.",
+                        TopicStatus.class,
+                        in -> topics().list()),
+                Route.change(
+                        "topics/seek",
+                        "topic! consumer! offset!",
+                        "Moves the checkpoint of a consumer.",
+                        in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
+                Route.change(
+                        "topics/delete-consumer",
+                        "topic! consumer!",
+                        "Deletes the checkpoint of a consumer.",
+                        in -> topics().deleteConsumer(in.text("topic"), in.text("consumer"))));
+    }
+
+    private static long offset(Arguments in) {
+        String text = in.text("offset").strip();
+        if (!text.matches("\\d{1,18}")) {
+            throw new Rejection(400, "'" + Names.shown(text, 40) + "' is not an offset: use a number from 0");
+        }
+        return Long.parseLong(text);
+    }
+
+    private Topics topics() {
+        return with(Service.TOPICS).topics();
+    }
+
+    private List<Route> deadLetters() {
+        return List.of(
+                Route.list(
+                        "dead-letters",
+                        "state after limit",
+                        "Lists dead letters, or the stored messages in another state.",
+                        StoredMessage.class,
+                        in -> entities().messages(state(in), in.text("after"), in.number("limit", 100))),
+                Route.change(
+                        "dead-letters/requeue",
+                        "id!",
+                        "Delivers a dead letter again.",
+                        in -> found(entities().requeue(in.text("id")), in)),
+                Route.change(
+                        "dead-letters/drop",
+                        "id! state",
+                        "Deletes a dead letter, or a stored message in another state.",
+                        in -> found(entities().drop(in.text("id"), state(in)), in)));
+    }
+
+    private static StoredMessage.State state(Arguments in) {
+        return in.choice("state", StoredMessage.State.class).orElse(StoredMessage.State.DEAD);
+    }
+
+    private static void found(boolean found, Arguments in) {
+        if (!found) {
+            throw new Rejection(
+                    404,
+                    "there is no " + (state(in) == StoredMessage.State.DEAD ? "dead letter" : state(in) + " message")
+                            + " '" + Names.shown(in.text("id"), 80) + "': list them for their ids");
+        }
+    }
+
+    private ClusterSchedules schedules() {
+        return with(Service.LOCKS).schedules();
+    }
+
+    private ClusterEntities entities() {
+        return with(Service.ENTITIES).entities();
+    }
+
+    private Workflows workflows() {
+        return with(Service.WORKFLOWS).workflows();
+    }
+
+    private WorkflowExecution execution(Arguments in) {
+        return workflows().execution(in.text("type"), in.text("key"));
+    }
+
+    private Services with(Service service) {
+        if (!services.runs(service)) {
+            throw new Rejection(
+                    404,
+                    "node '" + services.node().id() + "' does not run the service '"
+                            + service.name().toLowerCase(Locale.ROOT)
+                            + "': the application does not use it, or the node is a witness");
+        }
+        return services;
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Implements topics: the group {@code muster-topics}, its consumers, change streams and the transient delivery.
- *
- * <p>This package is internal: it may change in any release.
- */
-@NullMarked
-package io.muster.service.pubsub;
-
-import org.jspecify.annotations.NullMarked;

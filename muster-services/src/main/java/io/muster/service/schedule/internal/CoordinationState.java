@@ -1,0 +1,47 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.ServiceLogic;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.LockCommand;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.internal.LockTable;
+
+/** The state machine of the group {@code muster-locks}: leases, locks, and the progress of singletons and schedules. */
+final class CoordinationState implements ServiceLogic<CoordinationCommand, CoordinationReply> {
+    /** The name of the group. */
+    static final String GROUP = "muster-locks";
+
+    private final Tables tables = new Tables();
+    private final LockTable locks = new LockTable(tables, this::vacated);
+    private final TaskTable tasks = new TaskTable(tables, locks);
+
+    /** Returns the leases and locks, for queries. */
+    LockTable locks() {
+        return locks;
+    }
+
+    /** Returns the singletons and schedules, for queries. */
+    TaskTable tasks() {
+        return tasks;
+    }
+
+    private void vacated(String name, ApplyContext context) {
+        tasks.vacated(name, context);
+    }
+
+    @Override
+    public Tables tables() {
+        return tables;
+    }
+
+    @Override
+    public CoordinationReply apply(CoordinationCommand command, ApplyContext context) {
+        return switch (command) {
+            case LockCommand lock -> locks.apply(lock, context);
+            case TaskCommand task -> tasks.apply(task, context);
+        };
+    }
+}

@@ -1,0 +1,160 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.MusterException;
+import io.muster.ServiceException;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.internal.Campaign;
+import io.muster.service.lock.internal.LockService;
+import io.muster.service.lock.internal.Namespace;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.RunRecord;
+import io.muster.service.schedule.Schedule;
+import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.schedule.ScheduledTask;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** Implements {@link ClusterSchedules}. The holder of a schedule's lock runs a {@link ScheduleLoop}. */
+final class ScheduleService implements ClusterSchedules {
+    private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
+    private final CoordinationState state;
+    private final LockService locks;
+    private final Map<String, Registration> registered = new ConcurrentSkipListMap<>();
+    private final Runnable unsubscribe;
+
+    /** A schedule for which this node is a candidate. The signal tells its loop to read the state again. */
+    record Registration(Schedule schedule, ScheduledTask task, Wakeup changed) {}
+
+    ScheduleService(
+            ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state, LockService locks) {
+        this.group = group;
+        this.state = state;
+        this.locks = locks;
+        this.unsubscribe = group.subscribe(
+                notice -> {
+                    Registration one = notice instanceof TaskTable.Changed it ? registered.get(it.name()) : null;
+                    if (one != null) {
+                        one.changed().signal();
+                    }
+                },
+                () -> registered.values().forEach(one -> one.changed().signal()));
+    }
+
+    private static String stored(String name) {
+        return Namespace.SCHEDULE.qualify(Names.check("schedule", name));
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the map
+    public AutoCloseable register(String name, Schedule schedule, ScheduledTask task) {
+        String stored = stored(name);
+        Registration made = new Registration(
+                Objects.requireNonNull(schedule, "schedule"),
+                Objects.requireNonNull(task, "task"),
+                new Wakeup(group.host()));
+        if (registered.putIfAbsent(stored, made) != null) {
+            throw new IllegalArgumentException(
+                    "the schedule '" + name + "' is already registered on this node: use another name");
+        }
+        try {
+            Campaign campaign =
+                    locks.start(stored, tenure -> new ScheduleLoop(group, state.tasks(), made, tenure).run());
+            campaign.finished().thenRun(() -> registered.remove(stored));
+            return campaign;
+        } catch (MusterException e) {
+            registered.remove(stored);
+            throw e;
+        }
+    }
+
+    @Override
+    public List<ScheduleStatus> list() {
+        return group.read(() -> {
+            Set<String> names = new TreeSet<>(state.tasks().schedules());
+            names.addAll(registered.keySet());
+            return names.stream().map(this::status).toList();
+        });
+    }
+
+    private ScheduleStatus status(String name) {
+        Optional<TaskTable.Progress> progress = state.tasks().progress(name);
+        Optional<Schedule> local = Optional.ofNullable(registered.get(name)).map(Registration::schedule);
+        boolean paused = state.tasks().control(name).paused();
+        List<TaskTable.RecordRow> records = state.tasks().records(name);
+        return new ScheduleStatus(
+                Namespace.plain(name),
+                progress.map(TaskTable.Progress::times)
+                        .orElse(local.map(Schedule::toString).orElse("")),
+                paused,
+                state.locks().holder(name),
+                progress.map(TaskTable.Progress::running).map(run -> Instant.ofEpochMilli(run.time())),
+                local.filter(schedule -> !paused)
+                        .flatMap(schedule -> progress.flatMap(at -> Backlog.first(schedule, at))),
+                records.isEmpty() ? Optional.empty() : Optional.of(toRecord(records.getLast())));
+    }
+
+    @Override
+    public List<RunRecord> records(String name) {
+        String stored = stored(name);
+        List<TaskTable.RecordRow> rows = group.read(() -> state.tasks().records(stored));
+        if (rows.isEmpty()) {
+            existing(name);
+        }
+        return rows.stream().map(ScheduleService::toRecord).toList();
+    }
+
+    private static RunRecord toRecord(TaskTable.RecordRow row) {
+        TaskCommand.Run run = row.run();
+        return new RunRecord(
+                Instant.ofEpochMilli(row.from()),
+                Instant.ofEpochMilli(row.to()),
+                row.count(),
+                RunRecord.Outcome.valueOf(row.outcome()),
+                run == null ? 0 : run.attempt(),
+                run != null && run.triggered(),
+                row.node(),
+                row.detail());
+    }
+
+    private String existing(String name) {
+        String stored = stored(name);
+        if (!registered.containsKey(stored)
+                && group.read(() -> state.tasks().progress(stored)).isEmpty()) {
+            throw new ServiceException(
+                    "MUSTER-0805",
+                    ServiceException.Reason.NOT_FOUND,
+                    "there is no schedule '" + name + "': use a name from the list of schedules");
+        }
+        return stored;
+    }
+
+    @Override
+    public void pause(String name) {
+        group.call(new TaskCommand.Pause(existing(name), true));
+    }
+
+    @Override
+    public void resume(String name) {
+        group.call(new TaskCommand.Pause(existing(name), false));
+    }
+
+    @Override
+    public void trigger(String name) {
+        group.call(new TaskCommand.Trigger(existing(name)));
+    }
+
+    void stop() {
+        unsubscribe.run();
+    }
+}

@@ -1,0 +1,120 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.Holder;
+import io.muster.service.lock.LockStatus;
+import io.muster.service.lock.internal.Campaign;
+import io.muster.service.lock.internal.LockService;
+import io.muster.service.lock.internal.Namespace;
+import io.muster.service.lock.internal.Tenure;
+import io.muster.service.schedule.ClusterSingletons;
+import io.muster.service.schedule.SingletonTask;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Implements {@link ClusterSingletons}. A singleton that ends releases its lock, so another node can try next. */
+final class SingletonService implements ClusterSingletons {
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(60);
+
+    private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
+    private final CoordinationState state;
+    private final LockService locks;
+    private final Host host;
+    private final Set<String> registered = ConcurrentHashMap.newKeySet();
+
+    SingletonService(
+            ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state, LockService locks) {
+        this.group = group;
+        this.state = state;
+        this.locks = locks;
+        this.host = group.host();
+    }
+
+    private static String stored(String name) {
+        return Namespace.SINGLETON.qualify(Names.check("singleton", name));
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
+    public AutoCloseable register(String name, SingletonTask task) {
+        String stored = stored(name);
+        Objects.requireNonNull(task, "task");
+        if (!registered.add(stored)) {
+            throw new IllegalArgumentException(
+                    "the singleton '" + name + "' is already registered on this node: use another name");
+        }
+        try {
+            Campaign campaign = locks.start(stored, tenure -> run(tenure, task));
+            campaign.finished().thenRun(() -> registered.remove(stored));
+            return campaign;
+        } catch (MusterException e) {
+            registered.remove(stored);
+            throw e;
+        }
+    }
+
+    private void run(Tenure tenure, SingletonTask task) throws InterruptedException {
+        String name = tenure.hold().name();
+        TaskTable.Exit last = group.read(() -> state.tasks().exit(name)).orElse(null);
+        if (last != null) {
+            Duration backoff = backoff(last.failures());
+            Instant until = Instant.ofEpochMilli(last.time()).plus(backoff);
+            tenure.sleep(Waits.min(backoff, Duration.between(host.clock().instant(), until)));
+        }
+        if (tenure.cancelled()) {
+            return;
+        }
+        long stableAt = Waits.deadline(host, BACKOFF_MAX);
+        TaskContext context = new TaskContext(tenure);
+        Throwable failure = context.attempt(() -> {
+            task.run(context);
+            return null;
+        });
+        if (tenure.cancelled()) {
+            if (failure != null && !(failure instanceof InterruptedException)) {
+                Driver.LOG.log(
+                        Level.WARNING, "MUSTER-0806 singleton '" + context.name() + "' failed while ending", failure);
+            }
+            return;
+        }
+        int before = last == null || !Waits.left(host, stableAt).isPositive() ? 0 : last.failures();
+        int failures = failure == null ? 0 : before + 1;
+        if (failure != null) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"
+                            + " again in " + backoff(failures).toSeconds() + " s",
+                    failure);
+        }
+        group.call(new TaskCommand.Exited(name, context.token(), failures));
+    }
+
+    private static Duration backoff(int failures) {
+        return Waits.min(BACKOFF_MAX, Duration.ofSeconds(1L << Math.clamp(failures - 1L, 0, 6)));
+    }
+
+    @Override
+    public Optional<Holder> holder(String name) {
+        String stored = stored(name);
+        return group.read(() -> state.locks().holder(stored));
+    }
+
+    @Override
+    public List<LockStatus> list() {
+        return group.read(() -> state.locks().list(Namespace.SINGLETON, "", Integer.MAX_VALUE));
+    }
+}

@@ -1,0 +1,50 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.service.lock.internal.Namespace;
+import io.muster.service.lock.internal.Tenure;
+import io.muster.service.schedule.SingletonContext;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** What user code sees of the tenure in which it runs. */
+class TaskContext implements SingletonContext {
+    private final Tenure tenure;
+
+    TaskContext(Tenure tenure) {
+        this.tenure = tenure;
+    }
+
+    @Override
+    public String name() {
+        return Namespace.plain(tenure.hold().name());
+    }
+
+    @Override
+    public long token() {
+        return tenure.hold().token();
+    }
+
+    @Override
+    public boolean cancelled() {
+        return tenure.cancelled();
+    }
+
+    @Override
+    public void sleep(Duration time) throws InterruptedException {
+        tenure.sleep(time);
+    }
+
+    /** Runs user code on this thread, and returns its failure or null. */
+    final @Nullable Throwable attempt(Callable<?> code) {
+        try {
+            code.call();
+            return null;
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+            return e;
+        } finally {
+            // User code may leave the flag set; the tenure knows whether the interrupt was Muster's.
+            Thread.interrupted();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.MusterNode;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.Locks;
+import io.muster.service.lock.internal.LockService;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.ClusterSingletons;
+import io.muster.spi.CommandHandler;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles the services of the group {@code muster-locks}: locks, singletons and schedules. */
+public final class TaskModule implements ServiceModule {
+    private final CoordinationState state = new CoordinationState();
+    private final ServiceState<CoordinationCommand, CoordinationReply> handler =
+            new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
+    private volatile @Nullable Running running;
+
+    private record Running(
+            LockService locks, SingletonService singletons, ScheduleService schedules, TimerDriver timers) {}
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of(CoordinationState.GROUP, handler);
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        ServiceGroup<CoordinationCommand, CoordinationReply> group =
+                new ServiceGroup<>(node, CoordinationState.GROUP, handler);
+        LockService locks = new LockService(group, state.locks());
+        running = new Running(
+                locks,
+                new SingletonService(group, state, locks),
+                new ScheduleService(group, state, locks),
+                TimerDriver.start(group, new TaskCommand.Tick()));
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running, "the locks have not started");
+    }
+
+    /** Returns the locks of the started node. */
+    public Locks locks() {
+        return running().locks();
+    }
+
+    /** Returns the singletons of the started node. */
+    public ClusterSingletons singletons() {
+        return running().singletons();
+    }
+
+    /** Returns the schedules of the started node. */
+    public ClusterSchedules schedules() {
+        return running().schedules();
+    }
+
+    @Override
+    public void stop() {
+        running().locks().stop();
+        running().schedules().stop();
+        running().timers().stop();
+    }
+}

@@ -1,0 +1,264 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.Timers;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.coordination.TaskCommand.Run;
+import io.muster.service.lock.Holder;
+import io.muster.service.lock.internal.LockTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated progress of singletons and schedules, by the name of their lock. The holder computes all times, so
+ * apply reads no zone rules. Times are milliseconds of log time.
+ */
+final class TaskTable {
+    /** The number of records that a schedule keeps. */
+    static final int RECORDS = 100;
+
+    private static final Duration ABANDONED_AFTER = Duration.ofDays(30);
+
+    private final LockTable locks;
+    private final Table<String, Exit> exits;
+    private final Table<String, Progress> schedules;
+    private final Table<String, Control> controls;
+    private final Table<RecordId, RecordRow> records;
+    private final Timers<String> abandoned;
+    private final TreeSet<String> names = new TreeSet<>();
+
+    /** The last end of a singleton, with its number of failures in a row. */
+    record Exit(long time, int failures) {}
+
+    /**
+     * How far a schedule has come.
+     *
+     * @param times the description of its times
+     * @param cursor the last occurrence that has a record, or when the times were declared
+     * @param lastEnd when the last run of an occurrence ended
+     * @param running the run that has begun and not ended
+     * @param recorded the number of records ever written
+     */
+    record Progress(
+            String times,
+            long cursor,
+            long lastEnd,
+            @Nullable Run running,
+            long recorded) {}
+
+    /**
+     * What operators have requested of a schedule.
+     *
+     * @param paused whether no occurrence runs
+     * @param resumed when the last pause ended; occurrences until then are skipped
+     * @param triggered when a run was requested that has not begun, or 0
+     */
+    record Control(boolean paused, long resumed, long triggered) {
+        static final Control NONE = new Control(false, 0, 0);
+    }
+
+    /** The record of one run, or of a range of skipped occurrences, which has no run. */
+    record RecordRow(
+            long from,
+            long to,
+            long count,
+            String outcome,
+            @Nullable Run run,
+            String node,
+            String detail) {}
+
+    /** The notice that an operator has changed a schedule. */
+    record Changed(String name) {}
+
+    record RecordId(String name, long number) {}
+
+    TaskTable(Tables tables, LockTable locks) {
+        this.locks = locks;
+        this.exits = tables.table("exits", String.class, Exit.class);
+        this.schedules = tables.table("schedules", String.class, Progress.class);
+        this.controls = tables.table("controls", String.class, Control.class);
+        this.records = tables.table("records", RecordId.class, RecordRow.class);
+        this.abandoned = tables.timers("abandoned", String.class);
+        schedules.index((name, before, after) -> {
+            if (after == null) {
+                names.remove(name);
+            } else {
+                names.add(name);
+            }
+        });
+    }
+
+    CoordinationReply apply(TaskCommand command, ApplyContext context) {
+        return switch (command) {
+            case TaskCommand.Tick tick -> removeAbandoned(context);
+            case TaskCommand.Fenced fenced -> applyFenced(fenced, context);
+            case TaskCommand.Pause pause -> pause(pause, context);
+            case TaskCommand.Trigger trigger -> trigger(trigger.name(), context);
+        };
+    }
+
+    private static long now(ApplyContext context) {
+        return context.time().toEpochMilli();
+    }
+
+    private CoordinationReply applyFenced(TaskCommand.Fenced command, ApplyContext context) {
+        Holder holder = locks.holder(command.name()).orElse(null);
+        if (holder == null || holder.token() != command.token()) {
+            return new CoordinationReply.Stale();
+        }
+        String name = command.name();
+        long now = now(context);
+        Progress progress = Objects.requireNonNullElse(schedules.find(name), new Progress("", now, 0, null, 0));
+        switch (command) {
+            case TaskCommand.Exited exited -> exits.put(name, new Exit(now, exited.failures()));
+            case TaskCommand.Declare declare -> {
+                if (!progress.times().equals(declare.times())) {
+                    schedules.put(name, new Progress(declare.times(), now, 0, progress.running(), progress.recorded()));
+                }
+            }
+            case TaskCommand.Started started -> {
+                return started.run().time() > now
+                        ? new CoordinationReply.Early(now)
+                        : start(name, progress, started.run(), now);
+            }
+            case TaskCommand.Ended ended -> end(progress, ended, holder.node(), now);
+            case TaskCommand.Skipped skipped -> {
+                if (skipped.to() > now) {
+                    return new CoordinationReply.Early(now);
+                }
+                skip(progress, skipped, holder.node());
+            }
+        }
+        return new CoordinationReply.Done(now);
+    }
+
+    /** A repetition of the run that has begun is accepted; a delayed copy of any other run is not. */
+    private CoordinationReply start(String name, Progress progress, Run run, long now) {
+        Run running = progress.running();
+        Control control = control(name);
+        boolean accepted;
+        if (running != null) {
+            accepted = running.time() == run.time() && running.attempt() <= run.attempt();
+        } else if (run.triggered()) {
+            accepted = control.triggered() == run.time();
+        } else {
+            accepted = run.time() > progress.cursor() && !control.paused();
+        }
+        if (!accepted) {
+            return new CoordinationReply.Busy();
+        }
+        if (running == null && run.triggered()) {
+            controls.put(name, new Control(control.paused(), control.resumed(), 0));
+        }
+        schedules.put(
+                name, new Progress(progress.times(), progress.cursor(), progress.lastEnd(), run, progress.recorded()));
+        return new CoordinationReply.Done(now);
+    }
+
+    private void end(Progress progress, TaskCommand.Ended ended, String node, long now) {
+        Run run = ended.run();
+        if (run.equals(progress.running())) {
+            long cursor = run.triggered() ? progress.cursor() : Math.max(progress.cursor(), run.time());
+            long lastEnd = run.triggered() ? progress.lastEnd() : now;
+            append(
+                    ended.name(),
+                    new Progress(progress.times(), cursor, lastEnd, null, progress.recorded() + 1),
+                    new RecordRow(run.time(), run.time(), 1, ended.outcome(), run, node, ended.detail()));
+        }
+    }
+
+    private void skip(Progress progress, TaskCommand.Skipped skipped, String node) {
+        if (progress.running() == null && skipped.from() > progress.cursor()) {
+            append(
+                    skipped.name(),
+                    new Progress(progress.times(), skipped.to(), progress.lastEnd(), null, progress.recorded() + 1),
+                    new RecordRow(
+                            skipped.from(), skipped.to(), skipped.count(), "SKIPPED", null, node, skipped.detail()));
+        }
+    }
+
+    private void append(String name, Progress progress, RecordRow row) {
+        schedules.put(name, progress);
+        records.put(new RecordId(name, progress.recorded()), row);
+        records.remove(new RecordId(name, progress.recorded() - RECORDS));
+    }
+
+    private CoordinationReply pause(TaskCommand.Pause pause, ApplyContext context) {
+        Control control = control(pause.name());
+        long resumed = control.paused() && !pause.paused() ? now(context) : control.resumed();
+        return change(pause.name(), new Control(pause.paused(), resumed, control.triggered()), context);
+    }
+
+    private CoordinationReply trigger(String name, ApplyContext context) {
+        Control control = control(name);
+        long time = control.triggered() == 0 ? now(context) : control.triggered();
+        return change(name, new Control(control.paused(), control.resumed(), time), context);
+    }
+
+    private CoordinationReply change(String name, Control control, ApplyContext context) {
+        controls.put(name, control);
+        if (locks.holder(name).isEmpty()) {
+            vacated(name, context);
+        }
+        context.publish(new Changed(name));
+        return new CoordinationReply.Done(now(context));
+    }
+
+    void vacated(String name, ApplyContext context) {
+        if (exits.find(name) != null || schedules.find(name) != null || controls.find(name) != null) {
+            abandoned.set(name, context.time().plus(ABANDONED_AFTER));
+        }
+    }
+
+    private CoordinationReply removeAbandoned(ApplyContext context) {
+        for (String name : abandoned.takeDue(context.time(), Timers.PER_TICK)) {
+            if (locks.holder(name).isEmpty()) {
+                exits.remove(name);
+                controls.remove(name);
+                recordIds(name).forEach(records::remove);
+                schedules.remove(name);
+            }
+        }
+        return new CoordinationReply.Done(now(context));
+    }
+
+    private List<RecordId> recordIds(String name) {
+        long last = progress(name).map(Progress::recorded).orElse(0L);
+        return LongStream.rangeClosed(Math.max(1, last - RECORDS + 1), last)
+                .mapToObj(number -> new RecordId(name, number))
+                .toList();
+    }
+
+    /** Returns the last end of a singleton. */
+    Optional<Exit> exit(String name) {
+        return Optional.ofNullable(exits.find(name));
+    }
+
+    /** Returns the progress of a schedule; empty until its first holder declares it. */
+    Optional<Progress> progress(String name) {
+        return Optional.ofNullable(schedules.find(name));
+    }
+
+    /** Returns the operators' requests for a schedule. */
+    Control control(String name) {
+        return Objects.requireNonNullElse(controls.find(name), Control.NONE);
+    }
+
+    /** Returns the records of a schedule, oldest first. */
+    List<RecordRow> records(String name) {
+        return recordIds(name).stream().map(records::require).toList();
+    }
+
+    /** Returns the stored names of all schedules, in order. */
+    List<String> schedules() {
+        return List.copyOf(names);
+    }
+}

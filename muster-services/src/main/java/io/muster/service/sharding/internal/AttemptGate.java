@@ -1,0 +1,45 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+
+/** Keeps work that is suspected of ending the JVM apart from all other inherited work on this node. */
+final class AttemptGate {
+    /** Long work must not hold up the others for ever. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Duration POLL = Duration.ofMillis(25);
+
+    private final Host host;
+    private int running;
+    private int suspects;
+
+    AttemptGate(Host host) {
+        this.host = host;
+    }
+
+    /** Waits for the turn of some work, and returns the action that ends it. */
+    Runnable enter(boolean suspect) throws InterruptedException {
+        long deadline = Waits.deadline(host, PATIENCE);
+        while (!tryEnter(suspect, !Waits.left(host, deadline).isPositive())) {
+            host.sleep(POLL);
+        }
+        return () -> leave(suspect);
+    }
+
+    private synchronized boolean tryEnter(boolean suspect, boolean overdue) {
+        // Two suspects never run together, however long they wait: the innocent one would share the blame.
+        boolean free = suspect ? suspects == 0 && (running == 0 || overdue) : suspects == 0 || overdue;
+        if (free) {
+            running++;
+            suspects += suspect ? 1 : 0;
+        }
+        return free;
+    }
+
+    private synchronized void leave(boolean suspect) {
+        running--;
+        suspects -= suspect ? 1 : 0;
+    }
+}

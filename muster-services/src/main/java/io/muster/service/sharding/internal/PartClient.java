@@ -1,0 +1,111 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.Consistency;
+import io.muster.MusterNode;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Driver;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A caller's typed access to one part in all shards. This class is thread-safe.
+ *
+ * @param <P> the part's state in one shard
+ * @param <C> the sealed type of its commands
+ * @param <R> the type of its replies
+ */
+public final class PartClient<P extends PartLogic<C, R>, C, R> {
+    private final Shards shards;
+    private final ShardPart<P, C, R> part;
+
+    PartClient(Shards shards, ShardPart<P, C, R> part) {
+        this.shards = shards;
+        this.part = part;
+    }
+
+    /** Returns the node. */
+    public MusterNode node() {
+        return shards.node();
+    }
+
+    /** Returns the shard groups, which map keys to shards. */
+    public ShardLayout layout() {
+        return shards.layout();
+    }
+
+    /** Returns the leader of a shard as far as this node knows. */
+    public Optional<String> leader(ShardId shard) {
+        return shards.leader(shard);
+    }
+
+    /** Returns options with {@code muster.write.timeout}. */
+    public WriteOptions options() {
+        return shards.options();
+    }
+
+    /** Throws {@link ServiceException} unless this node agrees with the cluster on the number of shards. */
+    public void verify(String shardGroup) {
+        shards.verify(shardGroup, options().timeout());
+    }
+
+    /** Throws {@link OverloadedException} if a shard has no room for new work of this size. */
+    public void checkRoom(ShardId shard, long bytes) {
+        shards.awaitReplay(shard, options().timeout());
+        if (!shards.hasRoom(shard, bytes, options().timeout())) {
+            throw new OverloadedException(
+                    shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
+        }
+    }
+
+    /** Writes a command without a token, and waits for its reply. */
+    public R call(ShardId shard, C command, WriteOptions options) {
+        shards.verify(shard.group(), options.timeout());
+        return part.reply(shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command)), options));
+    }
+
+    /** Answers a query for the nodes that hold no replica of a shard. Call it at the start, on every node. */
+    public void serve(ShardQuery<?, ?> query) {
+        shards.queries().serve(query);
+    }
+
+    /** Runs a query wherever the shard is. From a node without a replica, {@code LOCAL} reads the leader's. */
+    public <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
+        verify(shard.group());
+        shards.awaitReplay(shard, options().timeout());
+        return shards.queries()
+                .read(shard, level, query, argument, node().config().calls().readTimeout());
+    }
+
+    /** Waits until a query returns a value, wherever the shard is, and returns empty at the limit. */
+    public <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
+            throws InterruptedException {
+        return shards.queries().await(shard, query, argument, limit);
+    }
+
+    /** Runs a short query on this node's replica. It fails where the shard is placed on other nodes. */
+    public <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<P, T> query) {
+        verify(shard.group());
+        shards.awaitReplay(shard, options().timeout());
+        return shards.read(shard, level, state -> query.apply(state.logic(part)));
+    }
+
+    /** Counts something in this node's replica, without any check or wait; 0 without a replica. For metrics. */
+    public long peek(ShardId shard, ToLongFunction<P> query) {
+        return shards.peek(shard, state -> query.applyAsLong(state.logic(part)), 0L);
+    }
+
+    /**
+     * Waits until a local query returns a value, and returns empty at the limit. The query runs at once, after each
+     * {@link PartContext#wakeCallers} with an equal key, and every second.
+     */
+    public <T> Optional<T> await(ShardId shard, Object key, Duration limit, Function<P, @Nullable T> query)
+            throws InterruptedException {
+        return shards.<T>await(
+                shard, new ShardState.ForCallers(part.name(), key), limit, state -> query.apply(state.logic(part)));
+    }
+}

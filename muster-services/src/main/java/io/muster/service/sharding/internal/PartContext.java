@@ -1,0 +1,40 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.ApplyContext;
+
+/**
+ * What a part can use while it applies one command.
+ *
+ * @param <C> the sealed type of the part's commands
+ */
+public interface PartContext<C> {
+    /** Returns the context of the log entry. */
+    ApplyContext entry();
+
+    /** Returns this shard. */
+    ShardId shard();
+
+    /** Returns the current token. Work that became ready under another token than its leader's is inherited. */
+    long token();
+
+    /** Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader. */
+    boolean full();
+
+    /** Returns the shard of a key in this shard's own shard group. */
+    ShardId locate(String type, String key);
+
+    /**
+     * Sends a command to the same part in a shard, exactly once and in order for each target. A command for this shard
+     * is applied in the same entry, after the current one.
+     */
+    void send(ShardId target, C command);
+
+    /** Passes an immutable notice to the part's {@link PartWorker}, if this node leads the shard. */
+    void wakeWorker(Object notice);
+
+    /** Wakes the callers that {@linkplain PartClient#await wait} for a key, on every node. */
+    void wakeCallers(Object key);
+
+    /** Forgets the {@linkplain ShardLeader#admit attempts} at some work, because it has an outcome or is gone. */
+    void settled(String work);
+}

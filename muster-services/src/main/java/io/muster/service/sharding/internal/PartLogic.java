@@ -1,0 +1,20 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.service.internal.Timers;
+
+/**
+ * The deterministic half of a part in one shard.
+ *
+ * @param <C> the sealed type of the commands
+ * @param <R> the type of the replies
+ */
+public interface PartLogic<C, R> {
+    /**
+     * Applies a command from a caller, from the current leader or from an outbox. A refusal is a reply: an exception
+     * halts the replica. The reply to a command from an outbox is discarded.
+     */
+    R apply(C command, PartContext<C> context);
+
+    /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
+    void tick(PartContext<C> context);
+}

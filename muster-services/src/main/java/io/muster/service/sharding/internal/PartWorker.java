@@ -1,0 +1,10 @@
+package io.muster.service.sharding.internal;
+
+/** Runs the work of one part in one shard, for one {@link ShardLeader}. The two methods may run at the same time. */
+public interface PartWorker {
+    /** Receives a notice from {@link PartContext#wakeWorker}. It may be old, and must be handled without waiting. */
+    void notice(Object notice);
+
+    /** Starts whatever the state wants and is not running. Called at the start, after lost notices and every second. */
+    void scan();
+}

@@ -1,0 +1,342 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.Host;
+import io.muster.Member;
+import io.muster.MembershipException;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.RequestException;
+import io.muster.ServiceException;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.NodeShards;
+import io.muster.service.sharding.PlacementStatus;
+import io.muster.service.sharding.ShardReplicas;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves one shard at a time as {@link PlacementPlan} says, while this node leads the first group of the application.
+ * Every node answers the planner's questions and can describe the placement.
+ */
+final class PlacementPlanner {
+    private static final String TOPIC = "muster.placement.planner";
+    private static final Duration ASK = Duration.ofSeconds(1);
+    /** A long move is requested again after this time, from a fresh view. */
+    private static final Duration MOVE = Duration.ofSeconds(10);
+    /** After so many requests in vain, other shards get their turn for a while. */
+    private static final int TRIES = 6;
+    /** How long all members must be present before a shard moves only for balance. */
+    private static final Duration SETTLE = Duration.ofSeconds(10);
+
+    private static final TypeCodec<Request> REQUESTS = ServiceCodecs.of(Request.class);
+    private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
+
+    private final Shards shards;
+    private final ShardBalancer balancer;
+    private final MusterNode node;
+    private final Host host;
+    private final Driver driver;
+    private final int replicas;
+    private final String zonePrefix;
+    private final Duration grace;
+    private final long startedAt;
+    private final Map<ShardId, Long> postponed = new TreeMap<>();
+    private final Map<ShardId, Integer> failures = new TreeMap<>();
+    private volatile boolean draining;
+    private volatile boolean stopped;
+    private volatile int misplaced;
+    private volatile String problem = "";
+    private long settledAt;
+
+    sealed interface Request {}
+
+    record Describe() implements Request {}
+
+    record Drain(boolean draining) implements Request {}
+
+    /** Asks the leader of a shard to finish its running work and hand over. */
+    record HandOver(ShardId shard, String to) implements Request {}
+
+    /** The answer to every request; {@code bytes} has the sizes of the shards that the node leads. */
+    record Offer(boolean ready, boolean draining, boolean mayLead, int weight, Map<String, Long> bytes) {}
+
+    private record Survey(PlacementPlan plan, Map<String, Long> bytes) {}
+
+    PlacementPlanner(Shards shards, ShardBalancer balancer) {
+        this.shards = shards;
+        this.balancer = balancer;
+        this.node = shards.node();
+        this.host = node.host();
+        this.driver = new Driver(host, "muster-placement");
+        MusterConfig config = node.config();
+        this.replicas = config.number(ConfigKeys.named("muster.placement.replicas"))
+                .orElseThrow()
+                .intValue();
+        this.zonePrefix =
+                config.text(ConfigKeys.named("muster.placement.zone-prefix")).orElseThrow();
+        this.grace = config.duration(ConfigKeys.named("muster.placement.grace")).orElseThrow();
+        this.draining = config.text(ConfigKeys.named("muster.placement.drain")).equals(Optional.of("true"));
+        this.startedAt = host.nanoTime();
+        this.settledAt = Waits.deadline(host, SETTLE);
+    }
+
+    void start() {
+        if (!shards.placed()) {
+            return;
+        }
+        node.requests().serve(TOPIC, body -> {
+            Request request = Objects.requireNonNull(REQUESTS.decode(body));
+            return new CompletableFuture<byte[]>()
+                    .completeAsync(() -> OFFERS.encode(answer(request)), task -> host.start("muster-placement", task));
+        });
+        node.telemetry().gauge("muster_placement_misplaced", () -> misplaced);
+        node.telemetry().gauge("muster_placement_blocked", () -> problem.isEmpty() ? 0 : 1);
+        driver.start(this::step);
+    }
+
+    void stop() {
+        stopped = true;
+        driver.stop();
+    }
+
+    private Offer answer(Request request) {
+        switch (request) {
+            case Describe describe -> {}
+            case Drain drain -> draining = drain.draining();
+            case HandOver handOver -> balancer.handOver(handOver.shard(), handOver.to());
+        }
+        Map<String, Long> bytes = new TreeMap<>();
+        shards.layout().all().stream()
+                .filter(id -> shards.leadingTerm(id) > 0)
+                .forEach(id -> bytes.put(id.name(), shards.bytesIfKnown(id)));
+        return new Offer(
+                !stopped && node.glance(shards.clusterGroup()).ready(),
+                draining,
+                node.config().leadership().eagerness() > 0,
+                balancer.weight(),
+                bytes);
+    }
+
+    private CompletableFuture<byte[]> send(String member, Request request, Duration limit) {
+        return node.requests().send(member, TOPIC, REQUESTS.encode(request), limit);
+    }
+
+    private void call(String member, Request request) {
+        CompletableFuture<byte[]> answer = send(member, request, MOVE);
+        if (!Waits.doneUninterruptibly(host, answer, MOVE.plus(ASK))) {
+            throw new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + member + "' did not answer");
+        }
+        Waits.result(answer);
+    }
+
+    void drain(String member, boolean value) {
+        List<String> members = node.glance(shards.clusterGroup()).members().stream()
+                .map(Member::id)
+                .toList();
+        if (!shards.placed() || !members.contains(member)) {
+            throw new ServiceException(
+                    "MUSTER-0930",
+                    shards.placed() ? ServiceException.Reason.NOT_FOUND : ServiceException.Reason.CONFLICT,
+                    shards.placed()
+                            ? "there is no member '" + Names.shown(member, 128) + "': use one of " + members
+                            : "every node holds every shard, so none can be drained of them: set"
+                                    + " muster.placement.enabled=true on all nodes");
+        }
+        call(member, new Drain(value));
+    }
+
+    private Survey survey() {
+        List<Member> members = node.glance(shards.clusterGroup()).members();
+        Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
+        if (shards.placed()) {
+            members.forEach(member -> answers.put(member.id(), send(member.id(), new Describe(), ASK)));
+        }
+        Map<String, Long> bytes = new TreeMap<>();
+        List<PlacementPlan.Node> nodes = new ArrayList<>();
+        for (Member member : members) {
+            CompletableFuture<byte[]> answer = answers.get(member.id());
+            Offer offer = null;
+            boolean disabled = answer == null && member.state() != Member.State.UNREACHABLE;
+            try {
+                if (answer != null && Waits.doneUninterruptibly(host, answer, ASK.plus(ASK))) {
+                    offer = Objects.requireNonNull(OFFERS.decode(Waits.result(answer)));
+                    bytes.putAll(offer.bytes());
+                }
+            } catch (RequestException e) {
+                disabled = e.reason() == RequestException.Reason.NOT_SERVED && lacksPlacement(member.id());
+            }
+            nodes.add(describe(member, offer, disabled));
+        }
+        return new Survey(
+                new PlacementPlan(
+                        nodes,
+                        shards.layout().all().stream().map(this::describe).toList(),
+                        replicas),
+                bytes);
+    }
+
+    /** A node that is starting its services has no planner yet, but already takes the reports of leaders. */
+    private boolean lacksPlacement(String member) {
+        CompletableFuture<byte[]> answer = node.requests().send(member, "muster.placement.leaders", new byte[0], ASK);
+        return Waits.doneUninterruptibly(host, answer, ASK)
+                && answer.isCompletedExceptionally()
+                && answer.exceptionNow() instanceof RequestException e
+                && e.reason() == RequestException.Reason.NOT_SERVED;
+    }
+
+    private PlacementPlan.Node describe(Member member, @Nullable Offer offer, boolean disabled) {
+        Set<String> groups = new TreeSet<>(shards.layout().groups());
+        groups.removeIf(
+                group -> !shards.layout().admits(group, member.labels()) || (offer != null && !offer.mayLead()));
+        String zone = member.labels().stream()
+                .filter(label -> label.startsWith(zonePrefix))
+                .sorted()
+                .findFirst()
+                .orElse("");
+        return new PlacementPlan.Node(
+                member.id(), state(member, offer, disabled), zone, groups, offer == null ? 0 : offer.weight());
+    }
+
+    private NodeShards.State state(Member member, @Nullable Offer offer, boolean disabled) {
+        if (member.role() == Member.Role.WITNESS) {
+            return NodeShards.State.WITNESS;
+        } else if (disabled) {
+            return NodeShards.State.DISABLED;
+        } else if (offer != null && offer.draining()) {
+            return NodeShards.State.DRAINING;
+        } else if (offer != null) {
+            return offer.ready() ? NodeShards.State.ACTIVE : NodeShards.State.UNAVAILABLE;
+        }
+        Duration silence = member.lastContactMillis() < 0
+                ? Duration.ofNanos(host.nanoTime() - startedAt)
+                : Duration.ofMillis(member.lastContactMillis());
+        return silence.compareTo(grace) >= 0 ? NodeShards.State.DEAD : NodeShards.State.UNAVAILABLE;
+    }
+
+    private PlacementPlan.Shard describe(ShardId id) {
+        ClusterStatus status = node.glance(id.name());
+        PlacementPlan.Shard shard = new PlacementPlan.Shard(id, status.leaderId(), new TreeSet<>(), new TreeSet<>());
+        status.members().forEach(member -> (member.voter() ? shard.voters() : shard.learners()).add(member.id()));
+        return shard;
+    }
+
+    PlacementStatus status() {
+        Survey survey = survey();
+        PlacementPlan plan = survey.plan();
+        boolean placed = shards.placed();
+        Optional<String> blocked = placed ? plan.problem() : Optional.empty();
+        boolean led = plan.shards().stream().allMatch(shard -> shard.leader() != null);
+        return new PlacementStatus(
+                placed,
+                !placed
+                        || (led
+                                && blocked.isEmpty()
+                                && plan.calm()
+                                && plan.repairs().isEmpty()
+                                && plan.improvement().isEmpty()),
+                blocked,
+                plan.nodes().stream()
+                        .map(each -> new NodeShards(
+                                each.id(), each.zone(), each.state(), plan.held(each.id()), plan.led(each.id())))
+                        .toList(),
+                plan.shards().stream()
+                        .map(shard -> new ShardReplicas(
+                                shard.id().name(),
+                                Optional.ofNullable(shard.leader()),
+                                List.copyOf(shard.voters()),
+                                List.copyOf(shard.learners()),
+                                survey.bytes().getOrDefault(shard.id().name(), shards.bytesIfKnown(shard.id()))))
+                        .toList());
+    }
+
+    private Duration step() {
+        if (!node.isLeader(shards.clusterGroup())) {
+            misplaced = 0;
+            problem = "";
+            settledAt = Waits.deadline(host, SETTLE);
+            return Driver.IDLE;
+        }
+        PlacementPlan plan = survey().plan();
+        misplaced = plan.repairs().size();
+        report(plan.problem().orElse(""));
+        if (!plan.calm()) {
+            settledAt = Waits.deadline(host, SETTLE);
+        }
+        postponed.values().removeIf(until -> !Waits.left(host, until).isPositive());
+        boolean balances = misplaced == 0
+                && postponed.isEmpty()
+                && !Waits.left(host, settledAt).isPositive();
+        Optional<PlacementPlan.Move> move =
+                plan.repair(postponed::containsKey).or(() -> balances ? plan.improvement() : Optional.empty());
+        if (move.isPresent()) {
+            carryOut(move.get(), plan);
+            return Duration.ZERO;
+        }
+        if (balances) {
+            plan.handover().ifPresent(handover -> handOver(handover.shard(), handover.to()));
+        }
+        return Driver.IDLE;
+    }
+
+    private void report(String found) {
+        if (!found.isEmpty() && !found.equals(problem)) {
+            Driver.LOG.log(Level.WARNING, found);
+        }
+        problem = found;
+    }
+
+    private void carryOut(PlacementPlan.Move move, PlacementPlan plan) {
+        PlacementPlan.Shard shard = move.shard();
+        String leader = shard.leader();
+        if (leader != null && !move.nodes().contains(leader)) {
+            plan.nodes().stream()
+                    .filter(each -> each.state() == NodeShards.State.ACTIVE && each.weight() > 0)
+                    .map(PlacementPlan.Node::id)
+                    .filter(id -> shard.voters().contains(id) && move.nodes().contains(id))
+                    .min(Comparator.comparingInt(plan::led))
+                    .ifPresent(to -> handOver(shard, to));
+        }
+        try {
+            node.administration().place(shard.id().name(), move.nodes(), MOVE);
+            failures.remove(shard.id());
+            node.telemetry().counter("muster_placement_moves_total").increment();
+            Driver.LOG.log(Level.INFO, () -> "moved " + move);
+        } catch (MembershipException e) {
+            if (failures.merge(shard.id(), 1, Integer::sum) >= TRIES) {
+                failures.remove(shard.id());
+                postponed.put(shard.id(), Waits.deadline(host, MOVE.multipliedBy(TRIES)));
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0938 the move of " + move + " is postponed for a minute: " + e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    private void handOver(PlacementPlan.Shard shard, String to) {
+        try {
+            call(Objects.requireNonNull(shard.leader()), new HandOver(shard.id(), to));
+        } catch (RequestException e) {
+            // Each try interrupts the shard's work, so the next one for balance waits.
+            settledAt = Waits.deadline(host, SETTLE);
+            Driver.LOG.log(Level.DEBUG, () -> shard.id().name() + " was not handed over: " + e.getMessage());
+        }
+    }
+}

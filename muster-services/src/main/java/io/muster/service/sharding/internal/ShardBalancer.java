@@ -1,0 +1,196 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.Member;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gives away the shards that this node leads and {@link ShardAssignment} assigns to another. With placement, the
+ * {@link PlacementPlanner} spreads the leaders, and this class only gives away what this node must not lead.
+ */
+final class ShardBalancer {
+    private static final String TOPIC = "muster.shards.offer";
+    private static final Duration SETTLE = Duration.ofSeconds(10);
+    private static final Duration ASK = Duration.ofMillis(500);
+    private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
+
+    private final Shards shards;
+    private final MusterNode node;
+    private final Collection<ShardRunner> runners;
+    private final Driver driver;
+    private final Map<String, Map<ShardId, String>> owners = new TreeMap<>();
+    private volatile int weight;
+    private volatile Offer own = new Offer(0, List.of(), 0);
+    private volatile boolean stopped;
+    private SortedMap<String, SortedMap<String, Integer>> weights = new TreeMap<>();
+    private volatile long settledAt;
+
+    /**
+     * What a node tells the others.
+     *
+     * @param weight its weight, 0 if it cannot lead now
+     * @param groups the shard groups that it may lead
+     * @param view a hash of the weights that it knows; nodes with different views would pass a shard back and forth
+     */
+    record Offer(int weight, List<String> groups, int view) {}
+
+    ShardBalancer(Shards shards, Collection<ShardRunner> runners) {
+        this.shards = shards;
+        this.node = shards.node();
+        this.runners = runners;
+        this.driver = new Driver(node.host(), "muster-shard-balancer");
+        this.weight = node.config()
+                .number(ConfigKeys.named("muster.shard.weight"))
+                .orElseThrow()
+                .intValue();
+    }
+
+    void start() {
+        node.requests()
+                .serve(
+                        TOPIC,
+                        body -> CompletableFuture.completedFuture(
+                                OFFERS.encode(stopped ? new Offer(0, List.of(), 0) : own)));
+        driver.start(this::step);
+    }
+
+    int weight() {
+        return weight;
+    }
+
+    void setWeight(int value) {
+        weight = value;
+        driver.wake();
+    }
+
+    void stop() {
+        stopped = true;
+        driver.stop();
+    }
+
+    private Duration step() {
+        ClusterStatus status =
+                node.glance(shards.placed() ? shards.clusterGroup() : new ShardId(ShardId.DEFAULT_GROUP, 0).name());
+        List<String> voters = voters(status);
+        boolean able = status.ready()
+                && (shards.placed() || voters.contains(node.id()))
+                && node.config().leadership().eagerness() > 0;
+        List<String> groups = runners.stream()
+                .filter(runner -> runner.id().number() == 0 && runner.eligible())
+                .map(runner -> runner.id().group())
+                .toList();
+        own = new Offer(able ? weight : 0, groups, weights.hashCode());
+        if (shards.placed()) {
+            shards.queries().forgetOld();
+            runners.forEach(this::giveAwayIfUnfit);
+            return Driver.IDLE;
+        }
+        Map<String, Offer> offers = ask(voters);
+        observe(offers);
+        boolean settled = !Waits.left(node.host(), settledAt).isPositive();
+        for (ShardRunner runner : runners) {
+            String owner = owners.getOrDefault(runner.id().group(), Map.of()).get(runner.id());
+            Offer offer = owner == null || owner.equals(node.id()) ? null : offers.get(owner);
+            if (stopped || owner == null || offer == null || shards.leadingTerm(runner.id()) == 0) {
+                continue;
+            }
+            if (weight == 0 || !runner.eligible()) {
+                handOver(runner, owner);
+            } else if (settled && offer.view() == weights.hashCode()) {
+                handOver(runner, owner);
+                break;
+            }
+        }
+        return Driver.IDLE;
+    }
+
+    private static List<String> voters(ClusterStatus status) {
+        return status.members().stream()
+                .filter(member -> member.role() == Member.Role.VOTER)
+                .map(Member::id)
+                .toList();
+    }
+
+    private void giveAwayIfUnfit(ShardRunner runner) {
+        ShardId id = runner.id();
+        if (!stopped && shards.leadingTerm(id) > 0 && (weight == 0 || !runner.eligible())) {
+            ask(voters(node.glance(id.name()))).entrySet().stream()
+                    .filter(offer -> !offer.getKey().equals(node.id())
+                            && offer.getValue().weight() > 0
+                            && offer.getValue().groups().contains(id.group()))
+                    .map(Map.Entry::getKey)
+                    .min(Comparator.comparingLong(voter -> ShardLayout.hash(id.name(), voter)))
+                    .ifPresent(voter -> handOver(runner, voter));
+        }
+    }
+
+    /** Lets the running work of a shard finish, and transfers its leadership, if this node leads it. */
+    void handOver(ShardId id, String to) {
+        runners.stream()
+                .filter(runner -> runner.id().equals(id) && !stopped && shards.leadingTerm(id) > 0)
+                .forEach(runner -> handOver(runner, to));
+    }
+
+    private Map<String, Offer> ask(List<String> voters) {
+        Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
+        voters.stream()
+                .filter(voter -> !voter.equals(node.id()))
+                .forEach(voter -> asked.put(voter, node.requests().send(voter, TOPIC, new byte[0], ASK)));
+        Map<String, Offer> offers = new TreeMap<>(Map.of(node.id(), own));
+        asked.forEach((voter, answer) -> {
+            if (Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE) && !answer.isCompletedExceptionally()) {
+                offers.put(voter, Objects.requireNonNull(OFFERS.decode(answer.join())));
+            }
+        });
+        return offers;
+    }
+
+    private void observe(Map<String, Offer> offers) {
+        SortedMap<String, SortedMap<String, Integer>> seen = new TreeMap<>();
+        offers.forEach((voter, offer) -> {
+            for (String group : offer.groups()) {
+                if (offer.weight() > 0 && shards.layout().groups().contains(group)) {
+                    seen.computeIfAbsent(group, absent -> new TreeMap<>()).put(voter, offer.weight());
+                }
+            }
+        });
+        if (!seen.equals(weights)) {
+            weights = seen;
+            settledAt = Waits.deadline(node.host(), SETTLE);
+            owners.clear();
+            seen.forEach((group, nodes) ->
+                    owners.put(group, ShardAssignment.of(shards.layout().of(group), nodes)));
+        }
+    }
+
+    private void handOver(ShardRunner runner, String owner) {
+        try {
+            runner.suspend();
+            node.administration()
+                    .transfer(runner.id().name(), owner, node.config().timing().electionTimeout());
+        } catch (MusterException e) {
+            // Each try interrupts the shard's work, so the next one waits.
+            settledAt = Waits.deadline(node.host(), SETTLE);
+            throw e;
+        } finally {
+            if (!stopped) {
+                runner.resume();
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.service.internal.Bytes;
+import java.util.List;
+
+/** The commands of a shard. */
+sealed interface ShardCommand {
+    /** Draws a new token, if the entry has this term. The first one records the number of shards in the group. */
+    record Begin(long term, int shards, long maxBytes) implements ShardCommand {}
+
+    /** Fires the due timers of all parts. */
+    record Tick() implements ShardCommand {}
+
+    /** A part's command: from a caller if the token is 0, otherwise from the leader with this token. */
+    record Run(String part, long token, Bytes body) implements ShardCommand {}
+
+    /** Counts an attempt at inherited work. */
+    record Attempt(long token, String work) implements ShardCommand {}
+
+    /** Takes back the attempts of a former leader, whose JVM has survived them. */
+    record Withdraw(long token) implements ShardCommand {}
+
+    /** Delivers consecutive letters of another shard's outbox. */
+    record Relay(ShardId source, long first, List<Outbox.Letter> letters) implements ShardCommand {}
+
+    /** Removes the letters that a target has received. */
+    record Relayed(ShardId target, long last) implements ShardCommand {}
+
+    /** Stops the delivery of letters to this shard for a time. */
+    record Hold(String id, long millis) implements ShardCommand {}
+
+    /** Ends a hold; the reply is stale if a letter was delivered since it began. */
+    record Release(String id) implements ShardCommand {}
+}

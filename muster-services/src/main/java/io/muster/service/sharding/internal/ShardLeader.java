@@ -1,0 +1,158 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the worker of one part can do while this node leads one shard under one token. This class is thread-safe.
+ *
+ * @param <P> the part's state in one shard
+ * @param <C> the sealed type of its commands
+ * @param <R> the type of its replies
+ */
+public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
+    /** The number of attempts without an outcome after which work is set aside. */
+    public static final int ATTEMPTS_MAX = 6;
+
+    private static final int ALONE_AFTER = 3;
+
+    private final ShardTenure tenure;
+    private final ShardPart<P, C, R> part;
+    private final AttemptGate gate;
+
+    /** Code on a thread of the leader. An {@link InterruptedException} ends it silently. */
+    public interface Task {
+        /** Runs the code. */
+        void run() throws InterruptedException;
+    }
+
+    /** The permission to run inherited work; close it when the user's code has returned. */
+    public interface Permit extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    ShardLeader(ShardTenure tenure, ShardPart<P, C, R> part, AttemptGate gate) {
+        this.tenure = tenure;
+        this.part = part;
+        this.gate = gate;
+    }
+
+    /** Returns the node. */
+    public MusterNode node() {
+        return tenure.shards().node();
+    }
+
+    /** Returns the shard. */
+    public ShardId shard() {
+        return tenure.id();
+    }
+
+    /** Returns the token, which is larger than that of every earlier leader of this shard. */
+    public long token() {
+        return tenure.token();
+    }
+
+    /** Returns whether this node still leads under this token. Ask right before running user code. */
+    public boolean active() {
+        return tenure.active();
+    }
+
+    /** Returns whether new work may begin: the leader is active and is not handing the shard over. */
+    public boolean accepting() {
+        return !tenure.draining() && tenure.active();
+    }
+
+    /** Runs an action, which must not block, when this leader ends. For one call at the worker's creation. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the actions only signal
+    public void onEnd(Runnable action) {
+        tenure.ended().thenRun(action);
+    }
+
+    /**
+     * Starts a thread, or returns false if this leader takes no new work. The thread is interrupted when the leader
+     * ends; a hand-over first waits 2 s for it.
+     */
+    public boolean start(String name, Task task) {
+        return start(name, task, () -> {});
+    }
+
+    /** Like {@link #start}, and runs {@code skipped} instead of the task if the leader ends before it begins. */
+    public boolean start(String name, Task task, Runnable skipped) {
+        return tenure.start(name, quietly(task, skipped), false);
+    }
+
+    /** Like {@link #start}, but for a thread that helps running work to finish, so a hand-over does not refuse it. */
+    public boolean startHelper(String name, Task task) {
+        return tenure.start(name, quietly(task, () -> {}), true);
+    }
+
+    private Runnable quietly(Task task, Runnable skipped) {
+        return () -> {
+            try {
+                if (tenure.active()) {
+                    task.run();
+                } else {
+                    skipped.run();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (MusterException e) {
+                Driver.LOG.log(
+                        tenure.active() ? Level.WARNING : Level.DEBUG, "work of " + shard().name() + " failed", e);
+            }
+        };
+    }
+
+    /**
+     * Writes a command under the token, exactly once, and waits for its reply.
+     *
+     * @throws InterruptedException if this leader has ended; the command may have been applied, but not after the
+     *     next leader began
+     * @throws CommandRejectedException if the command exceeds {@code muster.limits.command-size}
+     */
+    public R write(C command) throws InterruptedException {
+        return part.reply(tenure.write(new ShardCommand.Run(part.name(), token(), part.encode(command))));
+    }
+
+    /** Runs a query on the state, which includes every write of this leader that has returned. */
+    public <T extends @Nullable Object> T read(Function<P, T> query) {
+        return tenure.shards().local(shard(), state -> query.apply(state.logic(part)));
+    }
+
+    /** Confirms with a quorum that no later leader has begun. */
+    public boolean confirm() {
+        return tenure.shards().read(shard(), Consistency.LINEARIZABLE, ShardState::token) == token() && active();
+    }
+
+    /**
+     * Records an attempt at inherited work, before its code runs. After three attempts whose JVM ended the work waits
+     * until it can run alone; after six the result is empty, and the part must set the work aside. Apply must call
+     * {@link PartContext#settled} with the same name when the work has an outcome, is set aside or is removed.
+     */
+    public Optional<Permit> admit(String work) throws InterruptedException {
+        String stored = part.name() + "/" + work;
+        int before = tenure.shards().local(shard(), state -> state.attemptsBefore(stored, token()));
+        if (before >= ATTEMPTS_MAX) {
+            return Optional.empty();
+        }
+        Runnable leave = gate.enter(before >= ALONE_AFTER);
+        boolean admitted = false;
+        try {
+            tenure.write(new ShardCommand.Attempt(token(), stored));
+            admitted = true;
+            return Optional.of(leave::run);
+        } finally {
+            if (!admitted) {
+                leave.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.Sharding;
+import io.muster.spi.CommandHandler;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. */
+public final class ShardModule implements ServiceModule {
+    private final ShardLayout layout;
+    private final Map<ShardId, ShardState> states = new TreeMap<>();
+    private final Map<ShardId, ServiceState<ShardCommand, ShardReply>> handlers = new TreeMap<>();
+    private final Map<String, Function<ShardTenure, PartWorker>> factories = new ConcurrentSkipListMap<>();
+    private volatile @Nullable Started started;
+
+    private record Started(
+            Shards shards,
+            AttemptGate gate,
+            Map<String, ShardRunner> runners,
+            ShardBalancer balancer,
+            PlacementPlanner planner,
+            Sharding sharding) {}
+
+    /** Declares the state of every part in every shard, whether or not its service is enabled. */
+    public ShardModule(MusterConfig config, List<ShardPart<?, ?, ?>> parts) {
+        layout = new ShardLayout(config);
+        for (ShardId id : layout.all()) {
+            ShardState state = new ShardState(id, parts);
+            states.put(id, state);
+            handlers.put(id, new ServiceState<>("shard", ShardCommand.class, ShardReply.class, state));
+        }
+    }
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        Map<String, CommandHandler> byName = new LinkedHashMap<>();
+        handlers.forEach((id, handler) -> byName.put(id.name(), handler));
+        return byName;
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        Shards shards = new Shards(node, layout);
+        Map<String, ShardRunner> runners = new LinkedHashMap<>();
+        handlers.forEach((id, handler) -> {
+            shards.add(id, Objects.requireNonNull(states.get(id)), handler);
+            runners.put(id.name(), new ShardRunner(shards, id, factories));
+        });
+        ShardBalancer balancer = new ShardBalancer(shards, runners.values());
+        PlacementPlanner planner = new PlacementPlanner(shards, balancer);
+        started = new Started(
+                shards,
+                new AttemptGate(node.host()),
+                runners,
+                balancer,
+                planner,
+                new ShardOperations(shards, balancer, planner));
+        for (ShardRunner runner : runners.values()) {
+            String label = "{group=\"" + runner.id().name() + "\"}";
+            node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
+            runner.start();
+        }
+        node.telemetry().gauge("muster_shards_led", () -> runners.keySet().stream()
+                .filter(node::isLeader)
+                .count());
+        node.listen(event -> {
+            ShardRunner runner = runners.get(event.group());
+            if (runner != null) {
+                runner.wake();
+            }
+        });
+        shards.queries().start();
+        balancer.start();
+        planner.start();
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the shards have not started");
+    }
+
+    /** Returns the operations of the started node. */
+    public Sharding sharding() {
+        return started().sharding();
+    }
+
+    /** Returns a caller's access to a part on the started node. */
+    public <P extends PartLogic<C, R>, C, R> PartClient<P, C, R> client(ShardPart<P, C, R> part) {
+        return new PartClient<>(started().shards(), part);
+    }
+
+    /** Runs a part's work on the started node: each time it begins to lead a shard, it creates a new worker. */
+    public <P extends PartLogic<C, R>, C, R> void lead(
+            ShardPart<P, C, R> part, Function<ShardLeader<P, C, R>, PartWorker> workers) {
+        Started now = started();
+        factories.put(part.name(), tenure -> workers.apply(new ShardLeader<>(tenure, part, now.gate())));
+        now.runners().values().forEach(ShardRunner::wake);
+    }
+
+    /** Hands over the shards that this node leads. Its callers can still use all shards afterwards. */
+    @Override
+    public void stop() {
+        Started now = started();
+        MusterNode node = now.shards().node();
+        now.planner().stop();
+        now.balancer().stop();
+        List<CompletableFuture<Boolean>> handovers = new ArrayList<>();
+        now.runners().forEach((name, runner) -> {
+            CompletableFuture<Boolean> done = new CompletableFuture<>();
+            handovers.add(done);
+            node.host().start(name + "-stop", () -> {
+                try {
+                    runner.suspend();
+                    if (node.isLeader(name)) {
+                        node.administration().stepDown(name, ShardRunner.GRACE);
+                    }
+                } catch (MusterException e) {
+                    Driver.LOG.log(Level.DEBUG, () -> name + " was not handed over: " + e.getMessage());
+                } finally {
+                    done.complete(true);
+                }
+            });
+        });
+        long deadline = Waits.deadline(node.host(), ShardRunner.GRACE.multipliedBy(3));
+        handovers.forEach(done -> Waits.doneUninterruptibly(node.host(), done, Waits.left(node.host(), deadline)));
+        now.runners().values().forEach(ShardRunner::stop);
+    }
+}

@@ -1,0 +1,15 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.service.internal.Bytes;
+
+/** The replies of a shard. */
+sealed interface ShardReply {
+    /** The command took effect. The value is a token, a count or the number of a letter. */
+    record Done(long value) implements ShardReply {}
+
+    /** The reply of a part. */
+    record Answered(Bytes body) implements ShardReply {}
+
+    /** The term, token or hold of the command is no longer valid. */
+    record Stale() implements ShardReply {}
+}

@@ -1,0 +1,191 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Begins, supervises and ends the work of one shard on this node, as its leadership comes and goes. */
+final class ShardRunner {
+    /** How long running work may continue at a hand-over. */
+    static final Duration GRACE = Duration.ofSeconds(2);
+
+    private static final Duration WHILE_LEADING = Duration.ofMillis(250);
+
+    private final Shards shards;
+    private final ShardId id;
+    private final Map<String, Function<ShardTenure, PartWorker>> factories;
+    private final Driver driver;
+    private final ArrayDeque<Long> toWithdraw = new ArrayDeque<>();
+    private volatile @Nullable Running running;
+    private volatile boolean suspended;
+
+    private record Worker(PartWorker worker, Driver scans) {}
+
+    private record Running(ShardTenure tenure, TimerDriver timers, OutboxRelay relay, Map<String, Worker> workers) {}
+
+    ShardRunner(Shards shards, ShardId id, Map<String, Function<ShardTenure, PartWorker>> factories) {
+        this.shards = shards;
+        this.id = id;
+        this.factories = factories;
+        this.driver = new Driver(shards.node().host(), id.name());
+    }
+
+    ShardId id() {
+        return id;
+    }
+
+    void start() {
+        shards.subscribe(id, this::onNotice, this::onReset);
+        driver.start(this::step);
+    }
+
+    void wake() {
+        driver.wake();
+    }
+
+    private void onNotice(Object notice) {
+        Running now = running;
+        if (now == null) {
+            return;
+        }
+        if (notice instanceof ShardState.ForWorker addressed) {
+            Worker worker = now.workers().get(addressed.part());
+            if (worker != null) {
+                worker.worker().notice(addressed.notice());
+            }
+        } else if (notice instanceof Outbox.Notice) {
+            driver.wake();
+        }
+    }
+
+    private void onReset() {
+        Running now = running;
+        if (now != null) {
+            now.workers().values().forEach(worker -> worker.scans().wake());
+        }
+    }
+
+    private Duration step() {
+        Running now = running;
+        if (now != null
+                && (!now.tenure().active()
+                        || shards.local(id, ShardState::token) > now.tenure().token())) {
+            retire(now);
+            now = null;
+        }
+        if (now == null) {
+            withdraw();
+            long term = shards.leadingTerm(id);
+            if (term == 0 || suspended) {
+                // The event of an election can come before the quorum has confirmed the leader.
+                return !suspended && shards.node().glance(id.name()).inLeaderRole()
+                        ? Duration.ofMillis(10)
+                        : Driver.IDLE;
+            }
+            return begin(term) ? Duration.ZERO : Duration.ofMillis(50);
+        }
+        for (var factory : factories.entrySet()) {
+            if (!now.workers().containsKey(factory.getKey())) {
+                startWorker(now, factory.getKey(), factory.getValue().apply(now.tenure()));
+            }
+        }
+        return Waits.min(now.relay().step(), WHILE_LEADING);
+    }
+
+    private void startWorker(Running now, String part, PartWorker worker) {
+        Driver scans = new Driver(shards.node().host(), id.name() + "-" + part);
+        now.workers().put(part, new Worker(worker, scans));
+        scans.start(() -> {
+            if (now.tenure().active()) {
+                worker.scan();
+            } else {
+                scans.stop();
+            }
+            return Driver.IDLE;
+        });
+    }
+
+    /** Returns whether this node has the label and the number of shards that the shard's group requires. */
+    boolean eligible() {
+        int recorded = shards.recorded(id.group());
+        return shards.layout().admits(id.group(), shards.node().config().node().labels())
+                && (recorded == 0 || recorded == shards.layout().count(id.group()));
+    }
+
+    private boolean begin(long term) {
+        // The first shard decides the number for its whole group.
+        if (!eligible() || (id.number() > 0 && shards.recorded(id.group()) == 0)) {
+            return false;
+        }
+        ShardCommand begin = new ShardCommand.Begin(term, shards.layout().count(id.group()), shards.maxBytes());
+        if (!(shards.call(id, begin, shards.options().withForward(false)) instanceof ShardReply.Done begun)) {
+            return false;
+        }
+        ShardTenure tenure = new ShardTenure(shards, id, term, begun.value(), driver::wake);
+        running = new Running(
+                tenure,
+                shards.startTimers(id),
+                new OutboxRelay(shards, id, driver::wake),
+                new ConcurrentSkipListMap<>());
+        if (suspended) {
+            tenure.end();
+        }
+        return true;
+    }
+
+    private void retire(Running ended) {
+        running = null;
+        ended.tenure().end();
+        ended.timers().stop();
+        ended.workers().values().forEach(worker -> worker.scans().stop());
+        if (ended.tenure().attempted()) {
+            toWithdraw.add(ended.tenure().token());
+        }
+    }
+
+    private void withdraw() {
+        for (Long token = toWithdraw.peek(); token != null; token = toWithdraw.peek()) {
+            shards.call(id, new ShardCommand.Withdraw(token), shards.options());
+            toWithdraw.remove();
+        }
+    }
+
+    /** Lets running work finish, interrupts the rest, and begins nothing until {@link #resume}. */
+    void suspend() {
+        suspended = true;
+        Running now = running;
+        if (now == null) {
+            return;
+        }
+        Host host = shards.node().host();
+        Waits.doneUninterruptibly(host, now.tenure().drain(), GRACE);
+        now.tenure().end();
+        if (now.tenure().attempted()) {
+            // The driver does this too, but the node may be about to stop.
+            ShardCommand withdraw = new ShardCommand.Withdraw(now.tenure().token());
+            Waits.doneUninterruptibly(host, shards.submit(id, withdraw, shards.options()), Driver.IDLE);
+        }
+    }
+
+    void resume() {
+        suspended = false;
+        driver.wake();
+    }
+
+    /** Ends the threads of a suspended shard. */
+    void stop() {
+        driver.stop();
+        Running now = running;
+        if (now != null) {
+            now.tenure().end();
+            now.timers().stop();
+        }
+    }
+}

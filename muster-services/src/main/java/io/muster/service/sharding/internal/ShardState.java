@@ -1,0 +1,242 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.ServiceLogic;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
+final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
+    private final ShardId id;
+    private final Tables tables = new Tables();
+    private final PartTables own;
+    private final Counter token;
+    private final Counter shards;
+    private final Counter maxBytes;
+    private final Table<String, Attempts> attempts;
+    private final Outbox outbox;
+    private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
+    private final ArrayDeque<Outbox.Letter> toSelf = new ArrayDeque<>();
+
+    /** The tokens of the leaders that began some work and were not heard of again. */
+    record Attempts(List<Long> tokens) {}
+
+    /** A notice for the worker of a part. */
+    record ForWorker(String part, Object notice) {}
+
+    /** A notice for the callers that wait for a key. */
+    record ForCallers(String part, Object key) {}
+
+    ShardState(ShardId id, List<ShardPart<?, ?, ?>> declared) {
+        this.id = id;
+        this.own = new PartTables(tables, "shard", id);
+        this.token = own.counter("token");
+        this.shards = own.counter("shards");
+        this.maxBytes = own.counter("max-bytes");
+        this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
+        this.outbox = new Outbox(own);
+        declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
+    }
+
+    @Override
+    public Tables tables() {
+        return tables;
+    }
+
+    @Override
+    public ShardReply apply(ShardCommand command, ApplyContext entry) {
+        long now = entry.time().toEpochMilli();
+        ShardReply reply =
+                switch (command) {
+                    case ShardCommand.Run run ->
+                        run.token() != 0 && run.token() != token.value()
+                                ? new ShardReply.Stale()
+                                : new ShardReply.Answered(run(run.part(), run.body(), entry));
+                    case ShardCommand.Begin begin -> begin(begin, entry);
+                    case ShardCommand.Tick tick -> done(() -> parts.values().forEach(part -> part.tick(entry)));
+                    case ShardCommand.Attempt attempt -> attempt(attempt);
+                    case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
+                    case ShardCommand.Relay relay ->
+                        outbox.receive(relay, now, letter -> run(letter.part(), letter.body(), entry));
+                    case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
+                    case ShardCommand.Hold hold -> done(() -> outbox.hold(hold.id(), now, hold.millis()));
+                    case ShardCommand.Release release ->
+                        outbox.release(release.id()) ? new ShardReply.Done(0) : new ShardReply.Stale();
+                };
+        for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
+            run(letter.part(), letter.body(), entry);
+        }
+        return reply;
+    }
+
+    private static ShardReply done(Runnable change) {
+        change.run();
+        return new ShardReply.Done(0);
+    }
+
+    private Bytes run(String part, Bytes body, ApplyContext entry) {
+        return mounted(part).apply(body, entry);
+    }
+
+    private Mounted<?, ?, ?> mounted(String part) {
+        return Objects.requireNonNull(
+                parts.get(part), "this build lacks a part of the shard: deploy the newer release");
+    }
+
+    private ShardReply begin(ShardCommand.Begin begin, ApplyContext entry) {
+        if (begin.term() != entry.term() || (shards.value() != 0 && shards.value() != begin.shards())) {
+            return new ShardReply.Stale();
+        }
+        shards.set(begin.shards());
+        maxBytes.set(begin.maxBytes());
+        token.set(tables.tokens().next(entry));
+        return new ShardReply.Done(token.value());
+    }
+
+    private ShardReply attempt(ShardCommand.Attempt attempt) {
+        if (attempt.token() != token.value()) {
+            return new ShardReply.Stale();
+        }
+        Attempts before = attempts.find(attempt.work());
+        TreeSet<Long> tokens = new TreeSet<>(before == null ? List.of() : before.tokens());
+        tokens.add(attempt.token());
+        attempts.put(attempt.work(), new Attempts(List.copyOf(tokens)));
+        return new ShardReply.Done(tokens.size());
+    }
+
+    private void withdraw(long former) {
+        new TreeMap<>(attempts.rows()).forEach((work, row) -> {
+            List<Long> rest =
+                    row.tokens().stream().filter(each -> each != former).toList();
+            if (rest.isEmpty()) {
+                attempts.remove(work);
+            } else {
+                attempts.put(work, new Attempts(rest));
+            }
+        });
+    }
+
+    /** Returns how many other leaders began some work without an outcome. */
+    int attemptsBefore(String work, long leader) {
+        Attempts row = attempts.find(work);
+        return row == null
+                ? 0
+                : (int) row.tokens().stream().filter(each -> each != leader).count();
+    }
+
+    long token() {
+        return token.value();
+    }
+
+    /** Returns the recorded number of shards in the group, or 0 before the first leader has begun. */
+    int shards() {
+        return (int) shards.value();
+    }
+
+    Outbox outbox() {
+        return outbox;
+    }
+
+    long bytes() {
+        long bytes = own.bytes();
+        for (Mounted<?, ?, ?> part : parts.values()) {
+            bytes += part.declared.bytes();
+        }
+        return bytes;
+    }
+
+    @SuppressWarnings("unchecked") // the logic was created by the part with this name
+    <P extends PartLogic<?, ?>> P logic(ShardPart<P, ?, ?> part) {
+        return (P) mounted(part.name()).logic;
+    }
+
+    /** One part in this shard. It is also the context of the command being applied. */
+    private final class Mounted<P extends PartLogic<C, R>, C, R> implements PartContext<C> {
+        private final ShardPart<P, C, R> part;
+        private final PartTables declared;
+        private final P logic;
+        private @Nullable ApplyContext entry;
+
+        Mounted(ShardPart<P, C, R> part) {
+            this.part = part;
+            this.declared = new PartTables(tables, part.name(), id);
+            this.logic = part.logic().apply(declared);
+        }
+
+        Bytes apply(Bytes body, ApplyContext current) {
+            entry = current;
+            C command = Objects.requireNonNull(part.commands().decode(body.array()));
+            return Bytes.of(part.replies().encode(logic.apply(command, this)));
+        }
+
+        void tick(ApplyContext current) {
+            entry = current;
+            logic.tick(this);
+        }
+
+        @Override
+        public ApplyContext entry() {
+            return Objects.requireNonNull(entry);
+        }
+
+        @Override
+        public ShardId shard() {
+            return id;
+        }
+
+        @Override
+        public long token() {
+            return token.value();
+        }
+
+        @Override
+        public boolean full() {
+            return maxBytes.value() > 0 && bytes() >= maxBytes.value();
+        }
+
+        @Override
+        public ShardId locate(String type, String key) {
+            if (shards.value() == 0) {
+                throw new IllegalStateException("only commands of a leader may locate a key in apply");
+            }
+            return ShardLayout.locate(id.group(), shards(), type, key);
+        }
+
+        @Override
+        public void send(ShardId target, C command) {
+            Outbox.Letter letter = new Outbox.Letter(part.name(), part.encode(command));
+            if (target.equals(id)) {
+                toSelf.add(letter);
+            } else {
+                outbox.post(target, letter);
+                entry().publish(Outbox.Notice.POSTED);
+            }
+        }
+
+        @Override
+        public void wakeWorker(Object notice) {
+            entry().publish(new ForWorker(part.name(), notice));
+        }
+
+        @Override
+        public void wakeCallers(Object key) {
+            entry().publish(new ForCallers(part.name(), key));
+        }
+
+        @Override
+        public void settled(String work) {
+            if (attempts.size() > 0) {
+                attempts.remove(part.name() + "/" + work);
+            }
+        }
+    }
+}

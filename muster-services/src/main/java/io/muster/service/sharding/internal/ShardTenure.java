@@ -1,0 +1,137 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The time for which this node runs the work of one shard under one token, and the threads that do it. */
+final class ShardTenure {
+    private final Shards shards;
+    private final ShardId id;
+    private final long term;
+    private final long token;
+    private final Runnable onEnd;
+    private final Map<Object, Thread> threads = new LinkedHashMap<>();
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile boolean draining;
+    private volatile boolean attempted;
+
+    ShardTenure(Shards shards, ShardId id, long term, long token, Runnable onEnd) {
+        this.shards = shards;
+        this.id = id;
+        this.term = term;
+        this.token = token;
+        this.onEnd = onEnd;
+    }
+
+    Shards shards() {
+        return shards;
+    }
+
+    ShardId id() {
+        return id;
+    }
+
+    long token() {
+        return token;
+    }
+
+    /** Once this has returned false it never returns true again. */
+    boolean active() {
+        if (!ended.isDone() && shards.leadingTerm(id) != term) {
+            end();
+        }
+        return !ended.isDone();
+    }
+
+    boolean draining() {
+        return draining;
+    }
+
+    /** Returns whether this leader may have written an attempt. */
+    boolean attempted() {
+        return attempted;
+    }
+
+    CompletableFuture<Boolean> ended() {
+        return ended;
+    }
+
+    synchronized boolean start(String name, Runnable task, boolean whileDraining) {
+        if (ended.isDone() || (draining && !whileDraining)) {
+            return false;
+        }
+        Object key = new Object();
+        threads.put(key, shards.node().host().start(name, () -> {
+            try {
+                task.run();
+            } finally {
+                finished(key);
+            }
+        }));
+        return true;
+    }
+
+    private synchronized void finished(Object key) {
+        threads.remove(key);
+        if (draining && threads.isEmpty()) {
+            drained.complete(true);
+        }
+    }
+
+    /** Refuses new work, and returns a future that completes when no thread is left. */
+    synchronized CompletableFuture<Boolean> drain() {
+        draining = true;
+        if (threads.isEmpty()) {
+            drained.complete(true);
+        }
+        return drained;
+    }
+
+    void end() {
+        if (ended.complete(true)) {
+            synchronized (this) {
+                threads.values().forEach(Thread::interrupt);
+            }
+            onEnd.run();
+        }
+    }
+
+    /**
+     * Writes a command that carries the token. If its outcome stays unknown the tenure ends, so the next token refuses
+     * a late copy and the next leader starts from what the state says.
+     */
+    ShardReply write(ShardCommand command) throws InterruptedException {
+        attempted |= command instanceof ShardCommand.Attempt;
+        while (!ended.isDone()) {
+            // User code may have left the flag set.
+            Thread.interrupted();
+            try {
+                ShardReply reply = shards.call(id, command, shards.options());
+                if (!(reply instanceof ShardReply.Stale)) {
+                    return reply;
+                }
+                end();
+            } catch (OverloadedException e) {
+                Waits.done(shards.node().host(), ended, e.retryAfter().orElse(Driver.IDLE));
+            } catch (CommandRejectedException e) {
+                throw e;
+            } catch (MusterException e) {
+                Driver.LOG.log(Level.DEBUG, () -> id.name() + " stops its work after " + e.getMessage());
+                end();
+            }
+        }
+        throw lost();
+    }
+
+    InterruptedException lost() {
+        return new InterruptedException("this node no longer leads " + id.name());
+    }
+}

@@ -1,0 +1,336 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.Consistency;
+import io.muster.GroupException;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.NotReadyException;
+import io.muster.ReadTimeoutException;
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.WorkflowThread;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's access to all shards. No other class reads a replica or subscribes to one. Writes work from any node;
+ * where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is thread-safe.
+ */
+final class Shards {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private static final ShardQuery<Boolean, Integer> RECORDED =
+            ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
+    private static final ShardQuery<Boolean, Long> BYTES =
+            ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> state.bytes());
+
+    private final MusterNode node;
+    private final ShardLayout layout;
+    private final long maxBytes;
+    private final Map<ShardId, Replica> replicas = new HashMap<>();
+    private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
+    private final Set<String> verified = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+    private final Map<ShardId, Size> sizes = new ConcurrentHashMap<>();
+    private final boolean placed;
+    private final ShardQueries queries;
+
+    /** The size of a shard on other nodes, and until when callers rely on it. */
+    private record Size(long bytes, long until) {}
+
+    private record Replica(
+            ShardState state,
+            ServiceGroup<ShardCommand, ShardReply> group,
+            Map<ShardState.ForCallers, List<Wakeup>> callers) {}
+
+    Shards(MusterNode node, ShardLayout layout) {
+        this.node = node;
+        this.layout = layout;
+        this.maxBytes =
+                node.config().number(ConfigKeys.named("muster.shard.max-bytes")).orElseThrow();
+        this.placed =
+                node.config().text(ConfigKeys.named("muster.placement.enabled")).equals(Optional.of("true"));
+        this.queries = new ShardQueries(node, this);
+        queries.serve(RECORDED);
+        queries.serve(BYTES);
+    }
+
+    /** Returns whether shards may live on some nodes only. */
+    boolean placed() {
+        return placed;
+    }
+
+    /** Returns whether this node serves a shard from its own replica. */
+    boolean holds(ShardId id) {
+        return !placed || replica(id).group().group().isLocal();
+    }
+
+    ShardQueries queries() {
+        return queries;
+    }
+
+    /** Returns a group that every member has. Only for a node with placement is there always one that is no shard. */
+    String clusterGroup() {
+        List<String> groups = node.groups();
+        return groups.stream()
+                .filter(name -> !name.startsWith("muster-shard-"))
+                .findFirst()
+                .orElse(groups.getFirst());
+    }
+
+    /** Runs a query on this node's replica as it is, or returns the fallback if there is none. */
+    <T> T peek(ShardId id, Function<ShardState, T> query, T fallback) {
+        try {
+            return holds(id) ? local(id, query) : fallback;
+        } catch (GroupException dropped) {
+            return fallback;
+        }
+    }
+
+    /** Returns whether a shard has room for more. A size from another node that leaves room is reused for a second. */
+    boolean hasRoom(ShardId id, long more, Duration limit) {
+        boolean holds = holds(id);
+        Size known = holds ? null : sizes.get(id);
+        if (known != null
+                && known.bytes() + more <= maxBytes
+                && Waits.left(node.host(), known.until()).isPositive()) {
+            return true;
+        }
+        long bytes = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, BYTES, true, limit));
+        if (!holds) {
+            sizes.put(id, new Size(bytes, Waits.deadline(node.host(), Driver.IDLE)));
+        }
+        return bytes + more <= maxBytes;
+    }
+
+    /** Adds a shard, before this object is shared. */
+    void add(ShardId id, ShardState state, ServiceState<ShardCommand, ShardReply> handler) {
+        replicas.put(id, new Replica(state, new ServiceGroup<>(node, id.name(), handler), new ConcurrentHashMap<>()));
+    }
+
+    /** Returns the node. */
+    MusterNode node() {
+        return node;
+    }
+
+    /** Returns the shard groups. */
+    ShardLayout layout() {
+        return layout;
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
+    private Replica replica(ShardId id) {
+        Replica replica = replicas.get(id);
+        if (replica == null) {
+            throw new ServiceException(
+                    "MUSTER-0851",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + node.id() + "' lacks " + id.name() + ": configure the same shard groups on all nodes");
+        }
+        return replica;
+    }
+
+    ShardReply call(ShardId id, ShardCommand command, WriteOptions options) {
+        return replica(id).group().call(command, options);
+    }
+
+    CompletableFuture<ShardReply> submit(ShardId id, ShardCommand command, WriteOptions options) {
+        return replica(id).group().submit(command, options);
+    }
+
+    WriteOptions options() {
+        return WriteOptions.of(node.config().calls().writeTimeout());
+    }
+
+    <T extends @Nullable Object> T read(ShardId id, Consistency level, Function<ShardState, T> query) {
+        Replica replica = replica(id);
+        return replica.group().read(level, () -> query.apply(replica.state()));
+    }
+
+    <T extends @Nullable Object> T local(ShardId id, Function<ShardState, T> query) {
+        return read(id, Consistency.LOCAL, query);
+    }
+
+    long leadingTerm(ShardId id) {
+        return replica(id).group().leadingTerm();
+    }
+
+    /** Returns the leader of a shard as far as this node knows. */
+    Optional<String> leader(ShardId id) {
+        return leadingTerm(id) > 0
+                ? Optional.of(node.id())
+                : Optional.ofNullable(node.glance(id.name()).leaderId());
+    }
+
+    TimerDriver startTimers(ShardId id) {
+        return TimerDriver.start(replica(id).group(), new ShardCommand.Tick());
+    }
+
+    /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */
+    void subscribe(ShardId id, Consumer<Object> onNotice, Runnable onReset) {
+        Replica replica = replica(id);
+        replica.group()
+                .subscribe(
+                        notice -> {
+                            if (notice instanceof ShardState.ForCallers key) {
+                                replica.callers().getOrDefault(key, List.of()).forEach(Wakeup::signal);
+                            } else {
+                                onNotice.accept(notice);
+                            }
+                        },
+                        onReset);
+    }
+
+    /** Repeats a local query after each notice for a key, and every second, until it has a result. */
+    <T> Optional<T> await(
+            ShardId id, ShardState.ForCallers key, Duration limit, Function<ShardState, @Nullable T> query)
+            throws InterruptedException {
+        Host host = node.host();
+        long deadline = Waits.deadline(host, limit);
+        Wakeup wakeup = new Wakeup(host);
+        Map<ShardState.ForCallers, List<Wakeup>> callers = replica(id).callers();
+        callers.merge(key, List.of(wakeup), (one, other) -> Stream.concat(one.stream(), other.stream())
+                .toList());
+        try {
+            while (true) {
+                T found = unlessBusy(id, query);
+                Duration left = Waits.left(host, deadline);
+                if (found != null || !left.isPositive()) {
+                    return Optional.ofNullable(found);
+                }
+                wakeup.await(Waits.min(left, Driver.IDLE));
+            }
+        } finally {
+            callers.computeIfPresent(
+                    key,
+                    (same, all) -> all.size() == 1
+                            ? null
+                            : all.stream().filter(each -> !each.equals(wakeup)).toList());
+        }
+    }
+
+    /** A replica that loads a snapshot may not be readable for longer than {@code muster.read.timeout}. */
+    private <T> @Nullable T unlessBusy(ShardId id, Function<ShardState, @Nullable T> query) {
+        try {
+            return this.<@Nullable T>local(id, query);
+        } catch (ReadTimeoutException e) {
+            return null;
+        }
+    }
+
+    /** Returns the number of shards that the first shard of a group has recorded, or 0 if that is not known yet. */
+    int recorded(String group) {
+        Integer known = counts.get(group);
+        if (known != null) {
+            return known;
+        }
+        int recorded = placed ? recordedAnywhere(group) : local(new ShardId(group, 0), ShardState::shards);
+        if (recorded != 0) {
+            counts.put(group, recorded);
+        }
+        return recorded;
+    }
+
+    /** Every shard that has begun has recorded the same number, so this node need not reach the first one. */
+    private int recordedAnywhere(String group) {
+        for (ShardId id : layout.of(group)) {
+            int recorded = peek(id, ShardState::shards, 0);
+            if (recorded != 0) {
+                return recorded;
+            }
+        }
+        try {
+            return Objects.requireNonNull(
+                    queries.read(new ShardId(group, 0), Consistency.LOCAL, RECORDED, true, Duration.ZERO));
+        } catch (ServiceException unreachable) {
+            return 0;
+        }
+    }
+
+    /** Waits until a replica can be read after the start of the node, as a write would. */
+    void awaitReplay(ShardId id, Duration limit) {
+        long deadline = Waits.deadline(node.host(), limit);
+        while (!replayed.contains(id)) {
+            try {
+                peek(id, ShardState::token, 0L);
+                replayed.add(id);
+            } catch (NotReadyException e) {
+                if (e.phase() != ClusterStatus.Phase.RECOVERING
+                        || !Waits.left(node.host(), deadline).isPositive()) {
+                    throw e;
+                }
+                Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+            }
+        }
+    }
+
+    /** Refuses a call unless this node's number of shards is the recorded one. A new cluster must first record it. */
+    void verify(String group, Duration limit) {
+        WorkflowThread.forbid("an entity");
+        if (verified.contains(group)) {
+            return;
+        }
+        int configured = layout.count(group);
+        long deadline = Waits.deadline(node.host(), limit);
+        (placed ? layout.of(group) : List.of(new ShardId(group, 0))).forEach(id -> awaitReplay(id, limit));
+        while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
+            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+        }
+        int recorded = recorded(group);
+        if (recorded == 0) {
+            throw new ServiceException(
+                    "MUSTER-0852",
+                    ServiceException.Reason.UNAVAILABLE,
+                    "the shard group '" + group + "' has not had a leader yet: try again when a quorum is running,"
+                            + " with a voter that has the group's label, if any");
+        }
+        if (recorded != configured) {
+            String key =
+                    group.equals(ShardId.DEFAULT_GROUP) ? "muster.shards" : "muster.shard-group." + group + ".shards";
+            throw new ServiceException(
+                    "MUSTER-0850",
+                    ServiceException.Reason.MISUSE,
+                    "node '" + node.id() + "' has " + key + "=" + configured + ", but the cluster was created with "
+                            + recorded + ": set " + key + "=" + recorded + " and restart the node");
+        }
+        verified.add(group);
+    }
+
+    /** Returns the estimated size of a shard on this node, 0 if it holds none. */
+    long bytes(ShardId id) {
+        return peek(id, ShardState::bytes, 0L);
+    }
+
+    /** Like {@link #bytes}, but 0 while the replica cannot be read, as during its recovery. */
+    long bytesIfKnown(ShardId id) {
+        try {
+            return bytes(id);
+        } catch (MusterException unreadable) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,264 @@
+package io.muster.service.topic.internal;
+
+import io.muster.ApplyContext;
+import io.muster.CommandId;
+import io.muster.CommandRejectedException;
+import io.muster.OverloadedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.topic.internal.EventOutbox.Saved;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps the handler of a group of beans, and keeps the events of change streams in an {@link EventOutbox}.
+ *
+ * <p>While the outbox is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,
+ * which MessagePack never uses, the number of events, and the length and the bytes of each.
+ */
+public final class ChangeSource implements CommandHandler {
+    static final long OUTBOX_BYTES_MAX = 32L << 20;
+
+    private static final int WITH_OUTBOX = 0xC1;
+
+    /**
+     * A change stream.
+     *
+     * @param topic the durable topic that gets the events
+     * @param events the class of the events
+     * @param type their codec
+     */
+    public record Feed(String topic, Class<?> events, MessageType<Object> type) {}
+
+    private final CommandHandler handler;
+    private final List<Feed> feeds;
+    private final EventOutbox outbox = new EventOutbox();
+    // The events of one bulk write share an index; applier only.
+    private long index;
+    private int ordinal;
+
+    /** Wraps a handler. Without feeds it only passes on the events that a snapshot still holds. */
+    public ChangeSource(CommandHandler handler, List<Feed> feeds) {
+        this.handler = handler;
+        this.feeds = List.copyOf(feeds);
+    }
+
+    EventOutbox outbox() {
+        return outbox;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+        return handler.apply(command, feeds.isEmpty() ? context : new Recording(context));
+    }
+
+    private void record(Object event, ApplyContext context) {
+        ordinal = index == context.index() ? ordinal + 1 : 0;
+        index = context.index();
+        EventPosition position = new EventPosition(context.time().toEpochMilli(), index, ordinal);
+        for (Feed feed : feeds) {
+            try {
+                if (feed.events.isInstance(event)) {
+                    outbox.add(
+                            new EventOutbox.Target(feed.topic, feed.type.name()),
+                            new TopicCommand.Event(position, feed.type.encode(event)));
+                }
+            } catch (CommandRejectedException e) {
+                // The write has changed the state already, so it cannot be refused.
+                Driver.LOG.log(
+                        Level.ERROR,
+                        "MUSTER-0952 topic '" + feed.topic + "' misses an event of entry " + index + ": "
+                                + e.getMessage());
+            }
+        }
+    }
+
+    /** Refuses new writes while the outbox is full, because dropping events would leave a gap. */
+    @Override
+    public @Nullable String fault(byte[] command) {
+        if (!feeds.isEmpty() && outbox.bytes() > OUTBOX_BYTES_MAX) {
+            throw new OverloadedException(
+                    "the events that wait for their topics "
+                            + outbox.targets().stream()
+                                    .map(EventOutbox.Target::topic)
+                                    .toList(),
+                    Driver.IDLE,
+                    null);
+        }
+        return handler.fault(command);
+    }
+
+    @Override
+    public void save(OutputStream out) throws IOException {
+        write(outbox.copy(), out);
+        handler.save(out);
+    }
+
+    @Override
+    public @Nullable StateWriter freeze() {
+        StateWriter frozen = handler.freeze();
+        List<Saved> events = outbox.copy();
+        return frozen == null
+                ? null
+                : out -> {
+                    write(events, out);
+                    frozen.write(out);
+                };
+    }
+
+    private static void write(List<Saved> events, OutputStream target) throws IOException {
+        if (events.isEmpty()) {
+            return;
+        }
+        DataOutputStream out = new DataOutputStream(target);
+        out.write(WITH_OUTBOX);
+        out.writeInt(events.size());
+        for (Saved event : events) {
+            byte[] bytes = Saved.codec().encode(event);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+    }
+
+    @Override
+    public void load(InputStream source) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(source);
+        List<Saved> events = new ArrayList<>();
+        int first = in.read();
+        if (first == WITH_OUTBOX) {
+            DataInputStream data = new DataInputStream(in);
+            for (int left = data.readInt(); left > 0; left--) {
+                events.add(Objects.requireNonNull(Saved.codec().decode(data.readNBytes(data.readInt()))));
+            }
+        } else if (first >= 0) {
+            in.unread(first);
+        }
+        handler.load(in);
+        outbox.replace(events);
+        index = 0;
+    }
+
+    @Override
+    public void batchApplied(long first, long last, long term) {
+        handler.batchApplied(first, last, term);
+    }
+
+    @Override
+    public void opened(long lastIndex, long lastTerm) {
+        handler.opened(lastIndex, lastTerm);
+    }
+
+    @Override
+    public Set<Integer> commands() {
+        return handler.commands();
+    }
+
+    @Override
+    public int number(byte[] command) {
+        return handler.number(command);
+    }
+
+    @Override
+    public boolean hasApplied(int number) {
+        return handler.hasApplied(number);
+    }
+
+    @Override
+    public long digest() {
+        return handler.digest();
+    }
+
+    @Override
+    public SortedMap<String, Long> digests() {
+        return handler.digests();
+    }
+
+    @Override
+    public @Nullable String unsavable() {
+        return handler.unsavable();
+    }
+
+    @Override
+    public String describe(byte[] command) {
+        return handler.describe(command);
+    }
+
+    @Override
+    public long release() {
+        return handler.release();
+    }
+
+    @Override
+    public String lastCommand() {
+        return handler.lastCommand();
+    }
+
+    @Override
+    public long comparedDigest() {
+        return handler.comparedDigest();
+    }
+
+    private final class Recording implements ApplyContext {
+        private final ApplyContext context;
+
+        Recording(ApplyContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void publish(Object event) {
+            context.publish(event);
+            record(event, context);
+        }
+
+        @Override
+        public long index() {
+            return context.index();
+        }
+
+        @Override
+        public long term() {
+            return context.term();
+        }
+
+        @Override
+        public String group() {
+            return context.group();
+        }
+
+        @Override
+        public Instant time() {
+            return context.time();
+        }
+
+        @Override
+        public CommandId commandId() {
+            return context.commandId();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return context.random();
+        }
+
+        @Override
+        public UUID nextUuid() {
+            return context.nextUuid();
+        }
+    }
+}

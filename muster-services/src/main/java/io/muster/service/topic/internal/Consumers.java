@@ -1,0 +1,70 @@
+package io.muster.service.topic.internal;
+
+import io.muster.service.lock.Locks;
+import io.muster.service.topic.CloseReason;
+import io.muster.service.topic.Subscription;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The durable consumers of this node. Each campaigns for a lock, so the bound on campaigns applies. Thread-safe. */
+final class Consumers {
+    private final Locks locks;
+    private final List<Running> all = new CopyOnWriteArrayList<>();
+
+    Consumers(Locks locks) {
+        this.locks = locks;
+    }
+
+    Subscription start(DurableConsumer<?> consumer) {
+        Running running = new Running(consumer, locks.campaign(consumer.lockName(), consumer::run));
+        all.add(running);
+        return running;
+    }
+
+    void onNotice(Object notice) {
+        if (notice instanceof TopicState.Changed changed) {
+            all.stream()
+                    .filter(each -> each.consumer.topic().equals(changed.topic()))
+                    .forEach(each -> each.consumer.wake());
+        }
+    }
+
+    void wakeAll() {
+        all.forEach(each -> each.consumer.wake());
+    }
+
+    /** The lock service, which stops next, ends all campaigns within one grace period. */
+    void stop() {
+        all.forEach(each -> each.closed.complete(CloseReason.STOPPED));
+    }
+
+    private final class Running implements Subscription {
+        private final DurableConsumer<?> consumer;
+        private final AutoCloseable campaign;
+        private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
+
+        Running(DurableConsumer<?> consumer, AutoCloseable campaign) {
+            this.consumer = consumer;
+            this.campaign = campaign;
+        }
+
+        @Override
+        public CompletionStage<CloseReason> closed() {
+            return closed.copy();
+        }
+
+        @Override
+        public void close() {
+            all.remove(this);
+            try {
+                campaign.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("the consumer of topic '" + consumer.topic() + "' did not stop", e);
+            } finally {
+                closed.complete(CloseReason.CLOSED);
+            }
+        }
+    }
+}

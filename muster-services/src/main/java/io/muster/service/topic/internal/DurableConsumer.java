@@ -1,0 +1,147 @@
+package io.muster.service.topic.internal;
+
+import io.muster.MusterException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.lock.Held;
+import io.muster.service.topic.MessageHandler;
+import io.muster.service.topic.TopicMessage;
+import io.muster.service.topic.internal.TopicTables.Page;
+import io.muster.service.topic.internal.TopicTables.Party;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Delivers the messages of a durable topic to one named consumer, while this node holds the consumer's lock. */
+final class DurableConsumer<T> {
+    /** The checkpoint moves after this many messages or this time, which bounds what a crash repeats. */
+    private static final int BATCH = 100;
+
+    private static final Duration BATCH_TIME = Duration.ofSeconds(1);
+    private static final Duration RETRY_MIN = Duration.ofMillis(100);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(30);
+
+    private final DurableView<T> topic;
+    private final String name;
+    private final MessageHandler<TopicMessage<T>> handler;
+    private final ServiceGroup<TopicCommand, TopicReply> group;
+    private final Wakeup wakeup;
+    private Duration retry = RETRY_MIN;
+
+    DurableConsumer(DurableView<T> topic, String name, MessageHandler<TopicMessage<T>> handler) {
+        this.topic = topic;
+        this.name = name;
+        this.handler = handler;
+        this.group = topic.group();
+        this.wakeup = new Wakeup(group.host());
+    }
+
+    String topic() {
+        return topic.name();
+    }
+
+    /** The length keeps the names apart, whatever characters they contain. */
+    String lockName() {
+        return "muster-consumer/" + topic.name().length() + "/" + topic.name() + "/" + name;
+    }
+
+    void wake() {
+        wakeup.signal();
+    }
+
+    /** Consumes until the lock is lost or given up. */
+    void run(Held held) {
+        CompletableFuture<Void> lost = held.lost();
+        var unused = lost.thenRun(wakeup::signal);
+        try {
+            // The first look is linearizable, because this replica may be behind.
+            for (boolean more = true; !lost.isDone(); ) {
+                try {
+                    more = (more || group.local(this::hasWork)) && deliver(held);
+                    if (!more) {
+                        wakeup.await(Driver.IDLE);
+                    }
+                } catch (InterruptedException e) {
+                    throw e;
+                } catch (Exception e) {
+                    log(e);
+                    Waits.done(group.host(), lost, retry);
+                    retry = Waits.min(retry.multipliedBy(2), e instanceof HandlerFailure ? RETRY_MAX : Driver.IDLE);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void log(Exception e) {
+        boolean passing = e instanceof MusterException failure && failure.retryable();
+        Driver.LOG.log(
+                passing ? Level.DEBUG : Level.WARNING,
+                "MUSTER-0949 consumer '" + name + "' of topic '" + topic.name() + "' tries again in " + retry.toMillis()
+                        + " ms: " + e.getMessage(),
+                e instanceof HandlerFailure ? e.getCause() : e);
+    }
+
+    private Optional<Page> page(int limit) {
+        return Optional.ofNullable(topic.tables().checkpoints.find(new Party(topic.name(), name)))
+                .map(offset -> topic.tables().page(topic.name(), offset, limit));
+    }
+
+    private boolean hasWork() {
+        return page(1).map(page -> !page.messages().isEmpty()).orElse(true);
+    }
+
+    /** Delivers one batch, and returns whether there may be more. */
+    private boolean deliver(Held held) throws HandlerFailure {
+        Page page = topic.query(() -> page(BATCH)).orElse(null);
+        if (page == null) {
+            group.call(new TopicCommand.Join(topic.name(), topic.type().name(), name))
+                    .orThrow();
+            return true;
+        }
+        long deadline = Waits.deadline(group.host(), BATCH_TIME);
+        int handled = 0;
+        try {
+            while (handled < page.messages().size()
+                    && held.valid()
+                    && Waits.left(group.host(), deadline).isPositive()) {
+                handle(page, handled);
+                handled++;
+                retry = RETRY_MIN;
+            }
+        } finally {
+            if (handled > 0) {
+                group.call(new TopicCommand.Commit(topic.name(), name, page.wanted(), page.first() + handled));
+            }
+        }
+        return handled > 0;
+    }
+
+    private void handle(Page page, int position) throws HandlerFailure {
+        try {
+            TopicMessage<T> message = topic.message(page, position);
+            if (message.missed() > 0) {
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0950 consumer '" + name + "' missed " + message.missed()
+                                + " trimmed messages of topic '" + topic.name()
+                                + "': raise the retention, or use the policy REFUSE");
+            }
+            handler.handle(message);
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+            throw new HandlerFailure(page.first() + position, e);
+        }
+    }
+
+    private static final class HandlerFailure extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        HandlerFailure(long offset, Throwable cause) {
+            super("the message at offset " + offset + " failed. Fix the handler, or seek past it", cause);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.muster.service.topic.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.MessageHandler;
+import io.muster.service.topic.Retention;
+import io.muster.service.topic.Subscription;
+import io.muster.service.topic.TopicMessage;
+import io.muster.service.topic.TopicStatus;
+import io.muster.service.topic.internal.TopicTables.Page;
+import io.muster.service.topic.internal.TopicTables.Stored;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Implements {@link DurableTopic} for one name and type. */
+record DurableView<T>(
+        ServiceGroup<TopicCommand, TopicReply> group,
+        TopicTables tables,
+        Consumers consumers,
+        long totalMax,
+        String name,
+        MessageType<T> type)
+        implements DurableTopic<T> {
+    private static final int PAGE_MAX = 1000;
+
+    @Override
+    public long publishAll(List<? extends T> messages) {
+        if (messages.isEmpty()) {
+            throw new IllegalArgumentException("nothing to publish to topic '" + name + "': pass at least one message");
+        }
+        List<Bytes> values = messages.stream().map(type::encode).toList();
+        return group.call(new TopicCommand.Publish(name, type.name(), values, totalMax))
+                .orThrow();
+    }
+
+    @Override
+    public List<TopicMessage<T>> read(long offset, int limit) {
+        if (offset < 0 || limit < 1 || limit > PAGE_MAX) {
+            throw new IllegalArgumentException(limit + " messages from offset " + offset + ": use 1 to " + PAGE_MAX
+                    + " messages and an offset from 0");
+        }
+        Page page = query(() -> tables.page(name, offset, limit));
+        return IntStream.range(0, page.messages().size())
+                .mapToObj(i -> message(page, i))
+                .toList();
+    }
+
+    /** Runs a linearizable query, if the topic has this view's type. */
+    <R> R query(Supplier<R> query) {
+        return group.read(() -> {
+            TopicReply refusal = tables.otherType(name, type.name());
+            if (refusal != null) {
+                refusal.orThrow();
+            }
+            return query.get();
+        });
+    }
+
+    TopicMessage<T> message(Page page, int position) {
+        Stored stored = page.messages().get(position);
+        long missed = position == 0 ? page.first() - page.wanted() : 0;
+        return new TopicMessage<>(
+                page.first() + position, Instant.ofEpochMilli(stored.millis()), type.decode(stored.value()), missed);
+    }
+
+    @Override
+    public Subscription consume(String consumer, MessageHandler<TopicMessage<T>> handler) {
+        return consumers.start(new DurableConsumer<>(
+                this, MessageType.checkName("consumer", consumer), Objects.requireNonNull(handler, "handler")));
+    }
+
+    @Override
+    public void retain(Retention retention) {
+        group.call(new TopicCommand.Retain(name, type.name(), Objects.requireNonNull(retention, "retention")))
+                .orThrow();
+    }
+
+    @Override
+    public TopicStatus status() {
+        return query(() -> tables.status(name, type.name()));
+    }
+}

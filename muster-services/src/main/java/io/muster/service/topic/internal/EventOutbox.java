@@ -1,0 +1,91 @@
+package io.muster.service.topic.internal;
+
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.topic.internal.TopicCommand.Event;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The events of one group that are not known to be in their topics yet. Thread-safe.
+ *
+ * <p>Each replica fills its outbox as it applies writes, and empties it as its replica of the topics catches up. So
+ * the outboxes differ and are no part of the digest, but each one holds every event that its topic lacks.
+ */
+final class EventOutbox {
+    private static final int BATCH_BYTES = 128 << 10;
+    private static final TypeCodec<Saved> CODEC = ServiceCodecs.of(Saved.class);
+
+    /** A topic, and the name of the type of its messages. */
+    record Target(String topic, String type) {}
+
+    /** A part of a snapshot. */
+    record Saved(Target target, Event event) {
+        static TypeCodec<Saved> codec() {
+            return CODEC;
+        }
+    }
+
+    private final Map<Target, ArrayDeque<Event>> queues =
+            new TreeMap<>(Comparator.comparing(Target::topic).thenComparing(Target::type));
+    private volatile long bytes;
+
+    synchronized void add(Target target, Event event) {
+        ArrayDeque<Event> queue = queues.computeIfAbsent(target, unused -> new ArrayDeque<>());
+        // The repair of a diverged replica applies entries again.
+        if (queue.isEmpty() || queue.getLast().position().compareTo(event.position()) < 0) {
+            queue.add(event);
+            bytes += size(event);
+        }
+    }
+
+    private static long size(Event event) {
+        return event.value().size() + (long) TopicTables.OVERHEAD;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    synchronized List<Target> targets() {
+        return List.copyOf(queues.keySet());
+    }
+
+    /** Removes the events up to a position, and returns the first of the others. */
+    synchronized List<Event> after(Target target, EventPosition relayed) {
+        ArrayDeque<Event> queue = Objects.requireNonNullElseGet(queues.get(target), ArrayDeque::new);
+        while (!queue.isEmpty() && queue.getFirst().position().compareTo(relayed) <= 0) {
+            bytes -= size(queue.remove());
+        }
+        if (queue.isEmpty()) {
+            queues.remove(target);
+        }
+        List<Event> batch = new ArrayList<>();
+        long size = 0;
+        for (Event event : queue) {
+            size += size(event);
+            if (!batch.isEmpty() && size > BATCH_BYTES) {
+                break;
+            }
+            batch.add(event);
+        }
+        return batch;
+    }
+
+    synchronized List<Saved> copy() {
+        List<Saved> all = new ArrayList<>();
+        queues.forEach((target, queue) -> queue.forEach(event -> all.add(new Saved(target, event))));
+        return all;
+    }
+
+    synchronized void replace(List<Saved> all) {
+        queues.clear();
+        bytes = 0;
+        all.forEach(saved -> add(saved.target, saved.event));
+    }
+}

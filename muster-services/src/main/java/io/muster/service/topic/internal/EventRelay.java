@@ -1,0 +1,88 @@
+package io.muster.service.topic.internal;
+
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Moves the events of one group from its outbox to their topics. Only the group's leader sends; all nodes trim. */
+final class EventRelay {
+    private static final Duration WHILE_WAITING = Duration.ofMillis(100);
+
+    private final ServiceGroup<TopicCommand, TopicReply> topics;
+    private final TopicTables tables;
+    private final long totalMax;
+    private final String source;
+    private final EventOutbox outbox;
+    private final Driver driver;
+    private final Map<String, Long> refused = new HashMap<>();
+
+    EventRelay(
+            ServiceGroup<TopicCommand, TopicReply> topics,
+            TopicTables tables,
+            long totalMax,
+            String source,
+            EventOutbox outbox) {
+        this.topics = topics;
+        this.tables = tables;
+        this.totalMax = totalMax;
+        this.source = source;
+        this.outbox = outbox;
+        this.driver = new Driver(topics.host(), "muster-change-stream-" + source);
+    }
+
+    /** Starts the relay, and returns the action that stops it. */
+    Runnable start() {
+        Runnable unsubscribe =
+                ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake);
+        driver.start(this::step);
+        return () -> {
+            unsubscribe.run();
+            driver.stop();
+        };
+    }
+
+    private void wakeLeader() {
+        if (topics.node().isLeader(source)) {
+            driver.wake();
+        }
+    }
+
+    private Duration step() {
+        Duration next = Driver.IDLE;
+        for (EventOutbox.Target target : outbox.targets()) {
+            List<TopicCommand.Event> events =
+                    outbox.after(target, topics.local(() -> tables.relayed(target.topic(), source)));
+            boolean sent =
+                    !events.isEmpty() && topics.node().isLeader(source) && mayTry(target) && send(target, events);
+            next = sent || next.isZero() ? Duration.ZERO : events.isEmpty() ? next : WHILE_WAITING;
+        }
+        return next;
+    }
+
+    /** A topic that has refused is asked once a second, however often new events wake the relay. */
+    private boolean mayTry(EventOutbox.Target target) {
+        Long retryAt = refused.get(target.topic());
+        return retryAt == null || retryAt - topics.host().nanoTime() <= 0;
+    }
+
+    private boolean send(EventOutbox.Target target, List<TopicCommand.Event> events) {
+        TopicReply reply = topics.call(new TopicCommand.Relay(target.topic(), target.type(), source, events, totalMax));
+        if (reply.kind() == TopicReply.Kind.DONE) {
+            refused.remove(target.topic());
+            outbox.after(target, events.getLast().position());
+            return true;
+        }
+        if (refused.put(target.topic(), Waits.deadline(topics.host(), Driver.IDLE)) == null) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0953 the events of group " + source + " wait for topic '" + target.topic() + "', "
+                            + reply.kind() + ": " + reply.text());
+        }
+        return false;
+    }
+}

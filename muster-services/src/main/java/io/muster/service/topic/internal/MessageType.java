@@ -1,0 +1,77 @@
+package io.muster.service.topic.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.ServiceException;
+import io.muster.codec.Codecs;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.TypeNames;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Type;
+import java.util.Objects;
+
+/**
+ * The stored name and the codec of the messages of a topic.
+ *
+ * @param <T> the type of the messages
+ * @param name the name by which a use with another type is noticed
+ * @param codec encodes at the publisher and decodes at the consumer
+ */
+public record MessageType<T>(String name, TypeCodec<T> codec) {
+    static final int BYTES_MAX = 256 << 10;
+
+    /** The names of a topic and a consumer are joined to the name of a lock. */
+    private static final int NAME_MAX = 100;
+
+    /** Returns the message type, or throws {@link IllegalArgumentException} with the reason. */
+    public static <T> MessageType<T> of(Type type) {
+        Type boxed = type instanceof Class<?> plain
+                ? MethodType.methodType(plain).wrap().returnType()
+                : type;
+        try {
+            return new MessageType<>(TypeNames.of(boxed), new Codecs().of(boxed, "the message"));
+        } catch (NotEncodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns a valid name of a topic or consumer, and otherwise throws {@link IllegalArgumentException}. */
+    public static String checkName(String what, String name) {
+        if (Names.check(what, name).length() > NAME_MAX) {
+            throw new IllegalArgumentException("the name of " + what + " '" + Names.shown(name, 40)
+                    + "' is too long: use at most " + NAME_MAX + " characters");
+        }
+        return name;
+    }
+
+    Bytes encode(T message) {
+        byte[] bytes;
+        try {
+            bytes = codec.encode(Objects.requireNonNull(message, "a message cannot be null"));
+        } catch (NotEncodableException e) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
+        }
+        if (bytes.length > BYTES_MAX) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.TOO_LARGE,
+                    "a " + name + " of " + bytes.length + " bytes: a message may have 256 KiB",
+                    null);
+        }
+        return Bytes.of(bytes);
+    }
+
+    T decode(Bytes bytes) {
+        try {
+            return Objects.requireNonNull(codec.decode(bytes.array()));
+        } catch (MalformedValueException e) {
+            throw new ServiceException(
+                    "MUSTER-0948",
+                    ServiceException.Reason.MISUSE,
+                    "a message does not fit " + name + ": " + e.getMessage());
+        }
+    }
+}

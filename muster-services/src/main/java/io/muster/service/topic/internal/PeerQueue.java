@@ -1,0 +1,74 @@
+package io.muster.service.topic.internal;
+
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.service.topic.internal.TransientHub.Batch;
+import io.muster.service.topic.internal.TransientHub.Message;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Sends transient messages to one member. One request is open at a time, which keeps their order. Messages that the
+ * member does not take are dropped and counted, so it delays neither the publisher nor other members. Thread-safe.
+ */
+final class PeerQueue {
+    private static final int BYTES_MAX = 16 << 20;
+    private static final int REQUEST_BYTES = 512 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final MusterNode node;
+    private final String peer;
+    private final LongAdder dropped;
+    private final ArrayDeque<Message> waiting = new ArrayDeque<>();
+    private long bytes;
+    private boolean sending;
+
+    PeerQueue(MusterNode node, String peer) {
+        this.node = node;
+        this.peer = peer;
+        this.dropped = node.telemetry().counter("muster_topic_messages_dropped_total");
+    }
+
+    synchronized void add(Message message) {
+        waiting.add(message);
+        bytes += message.size();
+        while (bytes > BYTES_MAX) {
+            bytes -= waiting.remove().size();
+            dropped.increment();
+        }
+        if (!sending) {
+            node.host().start("muster-topic-sender", this::send);
+            sending = true;
+        }
+    }
+
+    private synchronized List<Message> next() {
+        List<Message> batch = new ArrayList<>();
+        for (long before = bytes;
+                !waiting.isEmpty() && before - bytes < REQUEST_BYTES;
+                bytes -= batch.getLast().size()) {
+            batch.add(waiting.remove());
+        }
+        sending = !batch.isEmpty();
+        return batch;
+    }
+
+    private void send() {
+        for (List<Message> batch = next(); !batch.isEmpty(); batch = next()) {
+            try {
+                byte[] body = Batch.CODEC.encode(new Batch(batch));
+                node.host()
+                        .await(
+                                node.requests().send(peer, TransientHub.REQUEST_TOPIC, body, TIMEOUT),
+                                TIMEOUT.multipliedBy(2));
+            } catch (ExecutionException | TimeoutException | InterruptedException | MusterException e) {
+                dropped.add(batch.size());
+            }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.muster.service.topic.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.topic.Retention;
+import java.util.List;
+
+/** A command of the group {@code muster-topics}. The names of the variants and their components are stored. */
+sealed interface TopicCommand {
+    /** Appends messages, unless all topics together would then exceed {@code totalMax} bytes. */
+    record Publish(String topic, String type, List<Bytes> values, long totalMax) implements TopicCommand {}
+
+    /** Appends those events of a source group that the topic does not have yet, as far as there is room. */
+    record Relay(String topic, String type, String source, List<Event> events, long totalMax) implements TopicCommand {}
+
+    record Retain(String topic, String type, Retention retention) implements TopicCommand {}
+
+    /** Creates a consumer's checkpoint if it has none. */
+    record Join(String topic, String type, String consumer) implements TopicCommand {}
+
+    /** Moves a checkpoint if it is still at {@code from}, so that a former holder cannot undo a seek. */
+    record Commit(String topic, String consumer, long from, long to) implements TopicCommand {}
+
+    record Seek(String topic, String consumer, long offset) implements TopicCommand {}
+
+    record DeleteConsumer(String topic, String consumer) implements TopicCommand {}
+
+    record Delete(String topic) implements TopicCommand {}
+
+    record Tick() implements TopicCommand {}
+
+    record Event(EventPosition position, Bytes value) {}
+}

@@ -1,0 +1,141 @@
+package io.muster.service.topic.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterNode;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.TimerDriver;
+import io.muster.service.lock.Locks;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.TopicStatus;
+import io.muster.service.topic.Topics;
+import io.muster.service.topic.TransientTopic;
+import io.muster.spi.CommandHandler;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the group {@code muster-topics} and implements {@link Topics}. */
+public final class TopicModule implements ServiceModule, Topics {
+    private final TopicTables tables = new TopicTables();
+    private final ServiceState<TopicCommand, TopicReply> handler =
+            new ServiceState<>("topics", TopicCommand.class, TopicReply.class, new TopicState(tables));
+    private final Map<Type, MessageType<?>> types = new ConcurrentHashMap<>();
+    private final List<Runnable> onStop = new ArrayList<>();
+    private final Supplier<Locks> locks;
+    private volatile @Nullable Running running;
+
+    private record Running(
+            ServiceGroup<TopicCommand, TopicReply> group, long totalMax, Consumers consumers, TransientHub hub) {}
+
+    /** Creates the module; the locks must have started before it. */
+    public TopicModule(Supplier<Locks> locks) {
+        this.locks = locks;
+    }
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of(TopicState.GROUP, handler);
+    }
+
+    @Override
+    public synchronized void start(MusterNode node) {
+        ServiceGroup<TopicCommand, TopicReply> group = new ServiceGroup<>(node, TopicState.GROUP, handler);
+        Consumers consumers = new Consumers(locks.get());
+        TransientHub hub = new TransientHub(node);
+        onStop.addAll(List.of(
+                TimerDriver.start(group, new TopicCommand.Tick())::stop,
+                group.subscribe(consumers::onNotice, consumers::wakeAll),
+                consumers::stop,
+                hub::stop));
+        node.telemetry().gauge("muster_topics_bytes", tables::bytes);
+        running = new Running(
+                group,
+                node.config()
+                        .number(ConfigKeys.named("muster.topics.max-bytes"))
+                        .orElseThrow(),
+                consumers,
+                hub);
+    }
+
+    /** Starts to move the events of a group to their topics. */
+    public synchronized void relay(String group, ChangeSource source) {
+        onStop.add(new EventRelay(running().group, tables, running().totalMax, group, source.outbox()).start());
+    }
+
+    @Override
+    public void stop() {
+        List<Runnable> all;
+        synchronized (this) {
+            all = List.copyOf(onStop);
+        }
+        all.forEach(Runnable::run);
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running, "the topics have not started");
+    }
+
+    private MessageType<?> type(Type type) {
+        return types.computeIfAbsent(type, MessageType::of);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <T> DurableTopic<T> durable(String name, Class<T> type) {
+        return (DurableTopic<T>) durable(name, (Type) type);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <T> TransientTopic<T> transientTopic(String name, Class<T> type) {
+        return (TransientTopic<T>) transientTopic(name, (Type) type);
+    }
+
+    @Override
+    public DurableTopic<?> durable(String name, Type type) {
+        Running on = running();
+        return new DurableView<>(
+                on.group, tables, on.consumers, on.totalMax, MessageType.checkName("topic", name), type(type));
+    }
+
+    @Override
+    public TransientTopic<?> transientTopic(String name, Type type) {
+        return running().hub.topic(MessageType.checkName("topic", name), type(type));
+    }
+
+    @Override
+    public List<TopicStatus> list() {
+        return running().group.read(() -> tables.topics.rows().keySet().stream()
+                .sorted()
+                .map(name -> tables.status(name, ""))
+                .toList());
+    }
+
+    @Override
+    public void seek(String topic, String consumer, long offset) {
+        call(new TopicCommand.Seek(
+                MessageType.checkName("topic", topic), MessageType.checkName("consumer", consumer), offset));
+    }
+
+    @Override
+    public void deleteConsumer(String topic, String consumer) {
+        call(new TopicCommand.DeleteConsumer(
+                MessageType.checkName("topic", topic), MessageType.checkName("consumer", consumer)));
+    }
+
+    @Override
+    public void delete(String topic) {
+        call(new TopicCommand.Delete(MessageType.checkName("topic", topic)));
+    }
+
+    private void call(TopicCommand command) {
+        running().group.call(command).orThrow();
+    }
+}

@@ -1,0 +1,259 @@
+package io.muster.service.topic.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceLogic;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.Timers;
+import io.muster.service.topic.Retention;
+import io.muster.service.topic.internal.TopicReply.Kind;
+import io.muster.service.topic.internal.TopicTables.Party;
+import io.muster.service.topic.internal.TopicTables.Slot;
+import io.muster.service.topic.internal.TopicTables.Stored;
+import io.muster.service.topic.internal.TopicTables.Topic;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Applies the commands of the durable topics. */
+final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
+    static final String GROUP = "muster-topics";
+
+    private static final int TOPICS_MAX = 10_000;
+    private static final int CONSUMERS_MAX = 100;
+
+    /** The notice that the consumers of a topic may have work. */
+    record Changed(String topic) {}
+
+    private final TopicTables state;
+
+    TopicState(TopicTables state) {
+        this.state = state;
+    }
+
+    @Override
+    public Tables tables() {
+        return state.all;
+    }
+
+    @Override
+    public TopicReply apply(TopicCommand command, ApplyContext context) {
+        return switch (command) {
+            case TopicCommand.Publish it ->
+                on(it.topic(), it.type(), context, () -> append(it.topic(), it.values(), it.totalMax(), context));
+            case TopicCommand.Relay it -> on(it.topic(), it.type(), context, () -> relay(it, context));
+            case TopicCommand.Retain it -> on(it.topic(), it.type(), context, () -> retain(it));
+            case TopicCommand.Join it -> on(it.topic(), it.type(), context, () -> join(it));
+            case TopicCommand.Commit it -> onConsumer(it.topic(), it.consumer(), context, () -> commit(it));
+            case TopicCommand.Seek it -> onConsumer(it.topic(), it.consumer(), context, () -> seek(it, context));
+            case TopicCommand.DeleteConsumer it ->
+                onConsumer(
+                        it.topic(),
+                        it.consumer(),
+                        context,
+                        () -> state.checkpoints.remove(new Party(it.topic(), it.consumer())));
+            case TopicCommand.Delete it -> delete(it.topic());
+            case TopicCommand.Tick() -> {
+                state.expiry.takeDue(context.time(), Timers.PER_TICK).forEach(topic -> expire(topic, context.time()));
+                yield TopicReply.DONE;
+            }
+        };
+    }
+
+    /** Runs a change of a topic, which is created if necessary. */
+    private TopicReply on(String name, String type, ApplyContext context, Supplier<TopicReply> change) {
+        TopicReply refusal = state.otherType(name, type);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (state.topics.find(name) == null) {
+            if (state.topics.size() >= TOPICS_MAX) {
+                return TopicReply.refused(Kind.FULL, "the table of " + TOPICS_MAX + " topics");
+            }
+            state.topics.put(name, new Topic(type, 0, 0, 0, Retention.DEFAULT));
+        }
+        TopicReply reply = change.get();
+        expire(name, context.time());
+        context.publish(new Changed(name));
+        return reply;
+    }
+
+    private TopicReply onConsumer(String topic, String consumer, ApplyContext context, Runnable change) {
+        if (state.checkpoints.find(new Party(topic, consumer)) == null) {
+            return TopicReply.refused(
+                    Kind.NOT_FOUND,
+                    "topic '" + topic + "' has no consumer '" + consumer + "': list the topics for their consumers");
+        }
+        change.run();
+        expire(topic, context.time());
+        return TopicReply.DONE;
+    }
+
+    private TopicReply append(String name, List<Bytes> values, long totalMax, ApplyContext context) {
+        Topic topic = state.topics.require(name);
+        long size = values.stream()
+                .mapToLong(value -> value.size() + (long) TopicTables.OVERHEAD)
+                .sum();
+        long max = topic.retention().maxBytes();
+        if (size > max) {
+            return TopicReply.refused(
+                    Kind.TOO_LARGE,
+                    size + " bytes exceed the retention of topic '" + name + "', " + max
+                            + " bytes: raise it, or publish less at once");
+        }
+        if (state.bytes() + size > totalMax) {
+            removeHandled(name, context.time());
+        }
+        // Nothing else is removed unless that makes enough room.
+        long missing = Math.max(topic.bytes() + size - max, state.bytes() + size - totalMax);
+        long keep = topic.first();
+        for (long limit = missing > 0 ? removableBelow(name, topic, false) : keep;
+                missing > 0 && keep < limit;
+                keep++) {
+            missing -= state.messages.require(new Slot(name, keep)).size();
+        }
+        if (missing > 0) {
+            return TopicReply.refused(
+                    Kind.FULL,
+                    topic.bytes() + size - max >= state.bytes() + size - totalMax
+                            ? "topic '" + name + "' (retention of " + max + " bytes; its consumers must catch up)"
+                            : "muster.topics.max-bytes (" + totalMax + " bytes)");
+        }
+        topic = removeBelow(name, topic, keep);
+        long offset = topic.next();
+        for (Bytes value : values) {
+            state.messages.put(
+                    new Slot(name, offset++), new Stored(context.time().toEpochMilli(), value));
+        }
+        state.topics.put(name, topic.holding(topic.first(), offset, topic.bytes() + size));
+        return TopicReply.done(topic.next());
+    }
+
+    /** Makes room under the shared bound: removes what all consumers of the other topics have handled. */
+    private void removeHandled(String except, Instant now) {
+        for (String name : state.topicsWithConsumers()) {
+            Topic topic = state.topics.require(name);
+            long keep = Collections.min(state.consumers(name).values());
+            if (!name.equals(except) && keep > topic.first()) {
+                removeBelow(name, topic, keep);
+                expire(name, now);
+            }
+        }
+    }
+
+    private TopicReply relay(TopicCommand.Relay relay, ApplyContext context) {
+        for (TopicCommand.Event event : relay.events()) {
+            if (event.position().compareTo(state.relayed(relay.topic(), relay.source())) > 0) {
+                TopicReply reply = append(relay.topic(), List.of(event.value()), relay.totalMax(), context);
+                if (reply.kind() != Kind.DONE) {
+                    return reply;
+                }
+                state.sources.put(new Party(relay.topic(), relay.source()), event.position());
+            }
+        }
+        return TopicReply.DONE;
+    }
+
+    /** Returns the first offset that the policy protects. */
+    private long removableBelow(String name, Topic topic, boolean byAge) {
+        if (topic.retention().policy() == Retention.Policy.TRIM) {
+            return topic.next();
+        }
+        if (state.consumers(name).isEmpty()) {
+            return byAge ? topic.next() : topic.first();
+        }
+        return Collections.min(state.consumers(name).values());
+    }
+
+    private Topic removeBelow(String name, Topic topic, long keep) {
+        if (keep <= topic.first()) {
+            return topic;
+        }
+        long bytes = topic.bytes();
+        for (long offset = topic.first(); offset < keep; offset++) {
+            Slot slot = new Slot(name, offset);
+            bytes -= state.messages.require(slot).size();
+            state.messages.remove(slot);
+        }
+        Topic trimmed = topic.holding(keep, topic.next(), bytes);
+        state.topics.put(name, trimmed);
+        return trimmed;
+    }
+
+    /** Removes the messages that are too old, and sets the timer for the next one. */
+    private void expire(String name, Instant now) {
+        Topic topic = state.topics.require(name);
+        long limit = removableBelow(name, topic, true);
+        long keep = topic.first();
+        while (keep < limit && !expiry(name, topic, keep).isAfter(now)) {
+            keep++;
+        }
+        removeBelow(name, topic, keep);
+        if (keep >= limit) {
+            state.expiry.cancel(name);
+        } else if (state.expiry
+                .due(name)
+                .filter(expiry(name, topic, keep).plusSeconds(1)::isAfter)
+                .isEmpty()) {
+            // The delay lets one tick remove the messages of a whole second.
+            state.expiry.set(name, expiry(name, topic, keep).plusMillis(999));
+        }
+    }
+
+    private Instant expiry(String name, Topic topic, long offset) {
+        return Instant.ofEpochMilli(
+                        state.messages.require(new Slot(name, offset)).millis())
+                .plus(topic.retention().maxAge());
+    }
+
+    private TopicReply retain(TopicCommand.Retain command) {
+        Topic topic = state.topics.require(command.topic());
+        state.topics.put(
+                command.topic(),
+                new Topic(topic.type(), topic.first(), topic.next(), topic.bytes(), command.retention()));
+        return TopicReply.DONE;
+    }
+
+    private TopicReply join(TopicCommand.Join join) {
+        Party key = new Party(join.topic(), join.consumer());
+        if (state.checkpoints.find(key) == null) {
+            if (state.consumers(join.topic()).size() >= CONSUMERS_MAX) {
+                return TopicReply.refused(
+                        Kind.FULL, "the " + CONSUMERS_MAX + " consumers of topic '" + join.topic() + "'");
+            }
+            state.checkpoints.put(key, state.topics.require(join.topic()).first());
+        }
+        return TopicReply.DONE;
+    }
+
+    private void commit(TopicCommand.Commit commit) {
+        Party key = new Party(commit.topic(), commit.consumer());
+        if (state.checkpoints.require(key) == commit.from()
+                && commit.to() <= state.topics.require(commit.topic()).next()) {
+            state.checkpoints.put(key, commit.to());
+        }
+    }
+
+    private void seek(TopicCommand.Seek seek, ApplyContext context) {
+        Topic topic = state.topics.require(seek.topic());
+        state.checkpoints.put(
+                new Party(seek.topic(), seek.consumer()), Math.clamp(seek.offset(), topic.first(), topic.next()));
+        context.publish(new Changed(seek.topic()));
+    }
+
+    /** The positions of change streams stay, so that no event is relayed twice. */
+    private TopicReply delete(String name) {
+        Topic topic = state.topics.find(name);
+        if (topic == null) {
+            return TopicReply.refused(
+                    Kind.NOT_FOUND, "there is no topic '" + name + "': list the topics for their names");
+        }
+        removeBelow(name, topic, topic.next());
+        List.copyOf(state.consumers(name).keySet())
+                .forEach(consumer -> state.checkpoints.remove(new Party(name, consumer)));
+        state.expiry.cancel(name);
+        state.topics.remove(name);
+        return TopicReply.DONE;
+    }
+}

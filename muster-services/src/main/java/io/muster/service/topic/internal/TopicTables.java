@@ -1,0 +1,123 @@
+package io.muster.service.topic.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import io.muster.service.internal.Timers;
+import io.muster.service.topic.Retention;
+import io.muster.service.topic.TopicStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated state of the durable topics, and its queries. */
+final class TopicTables {
+    /** What a message is counted as, besides its bytes. */
+    static final int OVERHEAD = 128;
+
+    private static final int PAGE_BYTES = 1 << 20;
+
+    record Topic(String type, long first, long next, long bytes, Retention retention) {
+        Topic holding(long newFirst, long newNext, long newBytes) {
+            return new Topic(type, newFirst, newNext, newBytes, retention);
+        }
+    }
+
+    record Slot(String topic, long offset) {}
+
+    record Stored(long millis, Bytes value) {
+        long size() {
+            return value.size() + (long) OVERHEAD;
+        }
+    }
+
+    /** A consumer, or the source group of a change stream, of one topic. */
+    record Party(String topic, String name) {}
+
+    /** Consecutive messages; {@code first} is above the wanted offset if messages were trimmed. */
+    record Page(long wanted, long first, List<Stored> messages) {}
+
+    final Tables all = new Tables();
+    final Table<String, Topic> topics = all.table("topics", String.class, Topic.class);
+    final Table<Slot, Stored> messages = all.table("messages", Slot.class, Stored.class);
+    final Table<Party, Long> checkpoints = all.table("checkpoints", Party.class, Long.class);
+    final Table<Party, EventPosition> sources = all.table("sources", Party.class, EventPosition.class);
+    final Timers<String> expiry = all.timers("expiry", String.class);
+
+    private final Map<String, SortedMap<String, Long>> consumers = new TreeMap<>();
+    private volatile long bytes;
+
+    TopicTables() {
+        topics.index(this::topicChanged);
+        checkpoints.index((key, before, after) -> {
+            SortedMap<String, Long> ofTopic = consumers.computeIfAbsent(key.topic, topic -> new TreeMap<>());
+            if (after != null) {
+                ofTopic.put(key.name, after);
+            } else if (ofTopic.remove(key.name) != null && ofTopic.isEmpty()) {
+                consumers.remove(key.topic);
+            }
+        });
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the applier writes.
+    private void topicChanged(String unused, @Nullable Topic before, @Nullable Topic after) {
+        bytes += (after == null ? 0 : after.bytes) - (before == null ? 0 : before.bytes);
+    }
+
+    /** Returns the size of all topics; on any thread. */
+    long bytes() {
+        return bytes;
+    }
+
+    SortedMap<String, Long> consumers(String topic) {
+        return consumers.getOrDefault(topic, Collections.emptySortedMap());
+    }
+
+    /** Returns the names in ascending order. */
+    Iterable<String> topicsWithConsumers() {
+        return consumers.keySet();
+    }
+
+    EventPosition relayed(String topic, String source) {
+        EventPosition last = sources.find(new Party(topic, source));
+        return last == null ? EventPosition.START : last;
+    }
+
+    /** Returns the refusal of a use with another type, or null. */
+    @Nullable
+    TopicReply otherType(String name, String type) {
+        Topic topic = topics.find(name);
+        return topic == null || topic.type.equals(type)
+                ? null
+                : TopicReply.refused(
+                        TopicReply.Kind.OTHER_TYPE,
+                        "topic '" + name + "' holds " + topic.type + ", not " + type
+                                + ": use another name, or add @Formerly");
+    }
+
+    Page page(String name, long offset, int limit) {
+        Topic topic = topics.find(name);
+        long first = topic == null ? offset : Math.max(offset, topic.first);
+        List<Stored> found = new ArrayList<>();
+        for (long size = 0;
+                topic != null && first + found.size() < topic.next && found.size() < limit && size < PAGE_BYTES;
+                size += found.getLast().size()) {
+            found.add(messages.require(new Slot(name, first + found.size())));
+        }
+        return new Page(offset, first, found);
+    }
+
+    TopicStatus status(String name, String typeIfAbsent) {
+        Topic found = topics.find(name);
+        Topic topic = found == null ? new Topic(typeIfAbsent, 0, 0, 0, Retention.DEFAULT) : found;
+        List<TopicStatus.Checkpoint> positions = new ArrayList<>();
+        consumers(name)
+                .forEach((consumer, offset) ->
+                        positions.add(new TopicStatus.Checkpoint(consumer, offset, topic.next - offset)));
+        return new TopicStatus(name, topic.type, topic.first, topic.next, topic.bytes, topic.retention, positions);
+    }
+}

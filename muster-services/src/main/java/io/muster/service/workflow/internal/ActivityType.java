@@ -1,0 +1,119 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.ServiceException;
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.InternalCallers;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.Backoff;
+import io.muster.service.workflow.WorkflowFailure;
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** A registered activity: its options, its codecs and its code. This class is thread-safe. */
+public final class ActivityType {
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(60);
+    private static final int DOUBLINGS_MAX = 16;
+
+    private final String name;
+    private final ActivityOptions options;
+    private final ArgumentsCodec arguments;
+    private final TypeCodec<Object> result;
+    private final @Nullable Object placeholder;
+    private final Body body;
+
+    /** The application's code. */
+    public interface Body {
+        /** Calls the method, and throws what it throws. */
+        @Nullable
+        Object call(@Nullable Object[] arguments) throws Exception;
+    }
+
+    ActivityType(String name, ActivityOptions options, Method method, Payloads payloads, Body body) {
+        Class<?> returned = method.getReturnType();
+        if (Future.class.isAssignableFrom(returned) || CompletionStage.class.isAssignableFrom(returned)) {
+            throw new IllegalArgumentException(name
+                    + " returns a future. Return the result itself, and use WorkflowContext.start for parallel work");
+        }
+        this.name = name;
+        this.options = options;
+        this.arguments = payloads.arguments(method, name);
+        this.result = payloads.codec(method.getGenericReturnType(), "the result of " + name);
+        this.placeholder =
+                returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
+        this.body = body;
+    }
+
+    /** Returns the stored name. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the options. */
+    public ActivityOptions options() {
+        return options;
+    }
+
+    /** Returns whether the calling thread runs workflow code, and must therefore use {@link #call}. */
+    public static boolean journaled() {
+        return WorkflowThread.context() != null;
+    }
+
+    /** Calls this activity as a step of the workflow that this thread runs. */
+    public @Nullable Object call(@Nullable Object[] values) {
+        RunContext context = (RunContext) Objects.requireNonNull(WorkflowThread.context());
+        return context.call(this, Payloads.encode("the arguments of " + name, () -> arguments.encode(values)));
+    }
+
+    /** Runs one attempt on this thread, and returns the encoded result. */
+    public Bytes attempt(Bytes encoded, ActivityContext context) throws Exception {
+        Object value;
+        CurrentActivity.set(context);
+        try {
+            value = InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array())));
+        } finally {
+            CurrentActivity.set(null);
+        }
+        try {
+            return Payloads.encode("the result of " + name, () -> result.encode(value));
+        } catch (ServiceException e) {
+            // A retry would repeat the effect, and fail in the same way.
+            throw new WorkflowFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns the delay after some attempts since the start or resumption of a step, or empty if none follows. */
+    public Optional<Duration> retryAfter(int used, Throwable failure) {
+        if (used > options.retries() || failure instanceof WorkflowFailure) {
+            return Optional.empty();
+        }
+        Duration first = options.delay();
+        return Optional.of(
+                options.backoff() == Backoff.CONSTANT
+                        ? first
+                        : Waits.min(
+                                first.multipliedBy(1L << Math.min(used - 1, DOUBLINGS_MAX)),
+                                Waits.max(first, LONGEST_DELAY)));
+    }
+
+    /** Returns what a call returns inside {@code WorkflowContext.start}. */
+    @Nullable
+    Object placeholder() {
+        return placeholder;
+    }
+
+    @Nullable
+    Object result(Bytes bytes) {
+        return Payloads.decode("the recorded result of " + name, result, bytes);
+    }
+}

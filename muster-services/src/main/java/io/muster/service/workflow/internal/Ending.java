@@ -1,0 +1,17 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.WorkflowState;
+import org.jspecify.annotations.Nullable;
+
+/** How the code of a run has ended. */
+public sealed interface Ending {
+    /** The execution ends, with a result or with the text of its failure. */
+    record Closed(WorkflowState state, Bytes result, String failure) implements Ending {}
+
+    /** The execution continues with a new run. */
+    record Continued(Bytes input) implements Ending {}
+
+    /** The execution must be parked; {@code retry} is the slot of a failed compensation, or -1. */
+    record Parked(String reason, @Nullable Throwable cause, int retry) implements Ending {}
+}

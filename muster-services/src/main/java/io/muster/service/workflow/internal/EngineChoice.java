@@ -1,0 +1,49 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.service.internal.sql.SqlSteps;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/** The engines that the configuration asks for. */
+public final class EngineChoice {
+    private static final String TEMPORAL = "temporal";
+
+    private final boolean startsOutside;
+    private final @Nullable WorkflowEngineProvider provider;
+
+    /** Checks the configuration and finds the module, before the node starts. */
+    public EngineChoice(MusterConfig config) {
+        startsOutside = config.text(ConfigKeys.named("muster.workflow.engine"))
+                .filter(TEMPORAL::equals)
+                .isPresent();
+        boolean connects =
+                config.text(ConfigKeys.named("muster.temporal.target")).isPresent();
+        if (startsOutside && !connects) {
+            throw refused("muster.workflow.engine is temporal: set muster.temporal.target to the server's host:port");
+        }
+        provider = connects ? find() : null;
+    }
+
+    private static WorkflowEngineProvider find() {
+        for (WorkflowEngineProvider found : ServiceLoader.load(WorkflowEngineProvider.class)) {
+            if (found.name().equals(TEMPORAL)) {
+                return found;
+            }
+        }
+        throw refused("muster.temporal.target is set, but the module for Temporal is not on the class path:"
+                + " add the dependency io.muster:muster-temporal");
+    }
+
+    private static ServiceException refused(String text) {
+        return new ServiceException("MUSTER-0890", ServiceException.Reason.MISUSE, text);
+    }
+
+    /** Starts the external engine, if any, and returns the engine for callers. */
+    public WorkflowEngine open(WorkflowEngine builtIn, MusterNode node, WorkflowCatalog catalog, SqlSteps sql) {
+        return provider == null ? builtIn : new RoutedEngine(builtIn, provider.open(node, catalog, sql), startsOutside);
+    }
+}

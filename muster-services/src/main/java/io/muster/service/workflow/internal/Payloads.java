@@ -1,0 +1,145 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.CodecProblem;
+import io.muster.codec.Codecs;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceCodecs;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the application's values, within the size limit. This class is thread-safe. */
+public final class Payloads {
+    /** The largest encoded input, argument list, result or signal. */
+    public static final int BYTES_MAX = 256 << 10;
+
+    private static final TypeCodec<Signal> SIGNALS = ServiceCodecs.of(Signal.class);
+
+    private final Codecs codecs = new Codecs();
+    private final Map<Class<?>, TypeCodec<Object>> signalCodecs = new ConcurrentHashMap<>();
+
+    /** The sender does not know the receiver's type, so the value is encoded by its class, whose name goes with it. */
+    record Signal(String type, Bytes value) {}
+
+    Payloads() {}
+
+    /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
+    synchronized TypeCodec<Object> codec(Type type, String where) {
+        check(type, where);
+        return codecs.of(type, where);
+    }
+
+    synchronized ArgumentsCodec arguments(Method method, String where) {
+        Type[] types = method.getGenericParameterTypes();
+        String[] names =
+                Stream.of(method.getParameters()).map(Parameter::getName).toArray(String[]::new);
+        for (int i = 0; i < types.length; i++) {
+            check(types[i], where + "(" + names[i] + ")");
+        }
+        return codecs.arguments(types, names, where);
+    }
+
+    private void check(Type type, String where) {
+        List<CodecProblem> problems = codecs.problems(type, where);
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(problems.getFirst().toString());
+        }
+    }
+
+    static Bytes encode(String what, Supplier<byte[]> encoder) {
+        byte[] bytes;
+        try {
+            bytes = encoder.get();
+        } catch (NotEncodableException e) {
+            throw Refusals.invalid(what + " cannot be encoded: " + e.getMessage());
+        }
+        if (bytes.length > BYTES_MAX) {
+            throw Refusals.invalid(what + " has " + bytes.length + " bytes, and the limit is " + BYTES_MAX
+                    + ": store the data elsewhere and pass a reference");
+        }
+        return Bytes.of(bytes);
+    }
+
+    static @Nullable Object decode(String what, TypeCodec<Object> codec, Bytes bytes) {
+        try {
+            return codec.decode(bytes.array());
+        } catch (MalformedValueException e) {
+            throw Refusals.invalid(what + " does not decode as " + codec.type().getTypeName() + ": " + e.getMessage());
+        }
+    }
+
+    Bytes signal(String name, Object value) {
+        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        Bytes encoded = encode("signal '" + name + "'", () -> signalCodec(type).encode(value));
+        return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded)));
+    }
+
+    @SuppressWarnings("unchecked") // decoded by the codec of the type or of a subtype; Class.cast rejects primitives
+    <T> T signal(String name, Class<T> type, Bytes bytes) {
+        Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
+        Class<?> sent = variants(type)
+                .filter(variant -> variant.getSimpleName().equals(signal.type()))
+                .findFirst()
+                .orElse(type);
+        String what = "signal '" + name + "' of type " + signal.type();
+        return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
+    }
+
+    private static Stream<Class<?>> variants(Class<?> type) {
+        return type.isSealed() && !type.isEnum()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(Payloads::variants)
+                : Stream.of(type);
+    }
+
+    private TypeCodec<Object> signalCodec(Class<?> type) {
+        try {
+            return signalCodecs.computeIfAbsent(type, same -> codec(type, type.getSimpleName()));
+        } catch (IllegalArgumentException e) {
+            throw Refusals.invalid("a signal cannot be a " + type.getName() + "; use a record. " + e.getMessage());
+        }
+    }
+
+    /** Encodes slot numbers. */
+    public static Bytes ofSlots(List<Integer> slots) {
+        ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES * slots.size());
+        slots.forEach(buffer::putInt);
+        return Bytes.of(buffer.array());
+    }
+
+    /** Returns the name of a wait for the first of some slots. */
+    public static String nameOf(List<Integer> slots) {
+        String all = slots.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return all.length() <= 40 ? all : slots.size() + " slots #" + Integer.toHexString(slots.hashCode());
+    }
+
+    /** Decodes slot numbers. */
+    public static int[] slots(Bytes bytes) {
+        int[] slots = new int[bytes.size() / Integer.BYTES];
+        ByteBuffer.wrap(bytes.array()).asIntBuffer().get(slots);
+        return slots;
+    }
+
+    /** Returns the SHA-256 of some bytes. */
+    public static byte[] sha256(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.service.internal.Driver;
+
+/** The exceptions that all engines throw to callers. */
+public final class Refusals {
+    private Refusals() {}
+
+    /** Returns the exception for an execution that does not exist. */
+    public static ServiceException unknown(String type, String key) {
+        return new ServiceException(
+                "MUSTER-0880",
+                ServiceException.Reason.NOT_FOUND,
+                "there is no workflow " + type + "/" + key + ": it was never started, or its retention has ended");
+    }
+
+    /** Returns the exception for a start with another input. */
+    public static ServiceException conflict(String type, String key) {
+        return new ServiceException(
+                "MUSTER-0881",
+                ServiceException.Reason.CONFLICT,
+                "workflow " + type + "/" + key + " was started with another input: use another key");
+    }
+
+    /** Returns the exception for a change of a closed execution. */
+    public static ServiceException closed(String type, String key) {
+        return new ServiceException(
+                "MUSTER-0882",
+                ServiceException.Reason.CLOSED,
+                "workflow " + type + "/" + key + " has ended and takes no more requests");
+    }
+
+    /** Returns the exception for a signal that the buffer has no room for. */
+    public static OverloadedException tooManySignals(String type, String key) {
+        return new OverloadedException(
+                "the buffer of " + WorkflowEngine.SIGNALS_MAX + " unread signals of workflow " + type + "/" + key,
+                Driver.IDLE,
+                null);
+    }
+
+    static ServiceException misuse(String text) {
+        return new ServiceException("MUSTER-0883", ServiceException.Reason.MISUSE, text);
+    }
+
+    static ServiceException invalid(String text) {
+        return new ServiceException("MUSTER-0884", ServiceException.Reason.INVALID, text);
+    }
+}

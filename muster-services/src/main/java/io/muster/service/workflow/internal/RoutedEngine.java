@@ -1,0 +1,103 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowMismatch;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends each call to the engine that has the execution. It asks the built-in engine first. */
+final class RoutedEngine implements WorkflowEngine {
+    private final WorkflowEngine builtIn;
+    private final WorkflowEngine external;
+    private final boolean startsOutside;
+
+    RoutedEngine(WorkflowEngine builtIn, WorkflowEngine external, boolean startsOutside) {
+        this.builtIn = builtIn;
+        this.external = external;
+        this.startsOutside = startsOutside;
+    }
+
+    private WorkflowEngine of(String type, String key) {
+        return builtIn.find(type, key).isPresent() ? builtIn : external;
+    }
+
+    @Override
+    public String start(WorkflowType type, String key, Bytes input) {
+        boolean outside = builtIn.find(type.name(), key).isEmpty()
+                && (startsOutside || external.find(type.name(), key).isPresent());
+        return (outside ? external : builtIn).start(type, key, input);
+    }
+
+    @Override
+    public Optional<Snapshot> find(String type, String key) {
+        return builtIn.find(type, key).or(() -> external.find(type, key));
+    }
+
+    @Override
+    public Snapshot await(String type, String key, Duration limit) throws InterruptedException {
+        return of(type, key).await(type, key, limit);
+    }
+
+    @Override
+    public List<HistoryEntry> history(String type, String key) {
+        return of(type, key).history(type, key);
+    }
+
+    @Override
+    public void signal(String type, String key, String name, Bytes value, @Nullable String idempotencyKey) {
+        of(type, key).signal(type, key, name, value, idempotencyKey);
+    }
+
+    @Override
+    public void cancel(String type, String key) {
+        of(type, key).cancel(type, key);
+    }
+
+    @Override
+    public void terminate(String type, String key, String reason) {
+        of(type, key).terminate(type, key, reason);
+    }
+
+    @Override
+    public void resume(String type, String key) {
+        of(type, key).resume(type, key);
+    }
+
+    @Override
+    public WorkflowPage list(WorkflowQuery query) {
+        Map<Pages.Position, WorkflowInfo> merged = new HashMap<>();
+        boolean more = false;
+        for (WorkflowPage page : List.of(builtIn.list(query), external.list(query))) {
+            page.executions().forEach(info -> merged.putIfAbsent(new Pages.Position(info.type(), info.key()), info));
+            more |= !page.cursor().isEmpty();
+        }
+        return Pages.first(merged.values().stream(), query.limit(), more);
+    }
+
+    @Override
+    public List<WorkflowMismatch> verify() {
+        return Stream.concat(builtIn.verify().stream(), external.verify().stream())
+                .limit(MISMATCHES_MAX)
+                .toList();
+    }
+
+    @Override
+    public Optional<String> unready() {
+        return builtIn.unready().or(external::unready);
+    }
+
+    @Override
+    public void stop() {
+        builtIn.stop();
+        external.stop();
+    }
+}

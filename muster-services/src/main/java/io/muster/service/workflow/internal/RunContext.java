@@ -1,0 +1,350 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.CancelledException;
+import io.muster.service.workflow.ChildFailedException;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.Task;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The context of one replay. It encodes values and keeps the compensations; the engine's {@link Steps} do the rest. */
+final class RunContext implements WorkflowContext {
+    private static final int STATUS_MAX = 500;
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    private final WorkflowCatalog catalog;
+    private final WorkflowType type;
+    private final Steps steps;
+    private final Steps.Run run;
+    private final RandomGenerator random;
+    private final ArrayDeque<Action> compensations = new ArrayDeque<>();
+    private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
+    private final IdentityHashMap<Exception, Integer> failedCompensations = new IdentityHashMap<>();
+    private Instant now;
+    private boolean compensating;
+    private @Nullable Bytes nextInput;
+    /** The calls that the code inside {@link #start} has made, or null outside it. */
+    private @Nullable List<Call> captured;
+
+    private record Call(ActivityType activity, Bytes arguments) {}
+
+    /** Unwinds the code after {@link #continueAsNew}. */
+    static final class Continuation extends Error {
+        private static final long serialVersionUID = 1L;
+
+        private Continuation() {
+            super("the workflow continues as new; do not catch this error", null, false, false);
+        }
+    }
+
+    RunContext(WorkflowCatalog catalog, WorkflowType type, Steps steps) {
+        this.catalog = catalog;
+        this.type = type;
+        this.steps = steps;
+        this.run = steps.run();
+        this.now = run.started();
+        // The algorithm of this class is specified, so a newer JDK replays the same numbers.
+        this.random = new Random(run.seed());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // contexts have identity
+    private void checkCaller() {
+        if (WorkflowThread.context() != this) {
+            throw Refusals.misuse("the context of workflow '" + type.name() + "' was used outside its run method or on"
+                    + " another thread: use start or child for parallel work");
+        }
+        if (captured != null) {
+            throw Refusals.misuse("the code given to start used the context or a task: let it call one activity only");
+        }
+    }
+
+    /** Calls the engine, which may use the services that workflow code must not. */
+    private <T> T engine(Supplier<T> call) {
+        checkCaller();
+        WorkflowThread.set(null);
+        try {
+            return call.get();
+        } finally {
+            WorkflowThread.set(this);
+        }
+    }
+
+    private Steps.Result await(Supplier<Steps.Result> wait) {
+        Steps.Result result = engine(wait);
+        if (result.time().isAfter(now)) {
+            now = result.time();
+        }
+        if (result.outcome() == HistoryEntry.Outcome.CANCELLED) {
+            throw new CancelledException();
+        }
+        return result;
+    }
+
+    @Override
+    public String key() {
+        return run.key();
+    }
+
+    @Override
+    public String runId() {
+        return run.runId();
+    }
+
+    @Override
+    public int version() {
+        return run.version();
+    }
+
+    @Override
+    public Instant now() {
+        return now;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public void status(String text) {
+        checkCaller();
+        steps.status(Names.shown(text, STATUS_MAX));
+    }
+
+    private static Duration bounded(Duration duration) {
+        return Waits.max(Duration.ZERO, Waits.min(duration, LONGEST));
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+        Duration time = bounded(duration);
+        await(() -> steps.sleep(time));
+    }
+
+    @Override
+    public Task<@Nullable Void> timer(Duration duration) {
+        Duration time = bounded(duration);
+        return new Step<@Nullable Void>(engine(() -> steps.timer(time)), result -> null);
+    }
+
+    @Override
+    public <T> Optional<T> receive(String name, Class<T> valueType, Duration limit) {
+        return take(name, valueType, bounded(limit));
+    }
+
+    @Override
+    public <T> T receive(String name, Class<T> valueType) {
+        return take(name, valueType, null).orElseThrow();
+    }
+
+    private <T> Optional<T> take(String name, Class<T> valueType, @Nullable Duration limit) {
+        Names.check("signal", name);
+        Steps.Result result = await(() -> steps.signal(name, limit));
+        return result.outcome() == HistoryEntry.Outcome.OK
+                ? Optional.of(catalog.payloads().signal(name, valueType, result.value()))
+                : Optional.empty();
+    }
+
+    /** Receives a call of an activity from its proxy or interceptor. */
+    @Nullable
+    Object call(ActivityType activity, Bytes arguments) {
+        Call call = new Call(activity, arguments);
+        if (captured == null) {
+            return this.<@Nullable Object>launch(call).join();
+        }
+        captured.add(call);
+        return activity.placeholder();
+    }
+
+    private <T extends @Nullable Object> Task<T> launch(Call call) {
+        ActivityType activity = call.activity();
+        int slot = engine(() -> steps.activity(activity, call.arguments()));
+        Task<T> task = new Step<>(slot, result -> {
+            Fault fault = result.fault();
+            if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
+                return activity.result(result.value());
+            }
+            var failure =
+                    new ActivityFailedException(activity.name(), fault.type(), fault.message(), result.attempts());
+            if (compensating) {
+                failedCompensations.put(failure, slot);
+            }
+            throw failure;
+        });
+        unjoined.put(slot, task);
+        return task;
+    }
+
+    @Override
+    public <T extends @Nullable Object> Task<T> start(Callable<T> call) {
+        List<@Nullable Object> returned = new ArrayList<>();
+        Call only = capture(() -> returned.add(call.call()));
+        if (!Objects.equals(returned.getFirst(), only.activity().placeholder())) {
+            throw Refusals.misuse("the code given to start changed the result of "
+                    + only.activity().name() + ": return it unchanged, and use it after join");
+        }
+        return launch(only);
+    }
+
+    @Override
+    public Task<@Nullable Void> start(Action call) {
+        Task<@Nullable Object> task = launch(capture(call));
+        return ((Step<?>) task).withoutResult();
+    }
+
+    private Call capture(Action code) {
+        checkCaller();
+        List<Call> calls = new ArrayList<>();
+        captured = calls;
+        try {
+            code.run();
+        } catch (Exception e) {
+            throw new IllegalStateException(
+                    "the code given to start threw " + e + ": let it call one activity, and use the result after join",
+                    e);
+        } finally {
+            captured = null;
+        }
+        if (calls.size() != 1) {
+            throw Refusals.misuse("the code given to start called " + calls.size()
+                    + " activities: let it call exactly one, or use a child workflow");
+        }
+        return calls.getFirst();
+    }
+
+    @Override
+    public <I extends @Nullable Object, O extends @Nullable Object> Task<O> child(
+            Class<? extends WorkflowCode<I, O>> childClass, I input) {
+        if (catalog.mayArrive(childClass)) {
+            throw engine(() -> steps.stall("the registration of " + childClass.getName() + " as a workflow"));
+        }
+        WorkflowType child = catalog.require(childClass);
+        Bytes encoded = child.encodeInput(input);
+        return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
+            Fault fault = result.fault();
+            if (fault != null) {
+                throw new ChildFailedException(child.name(), WorkflowState.valueOf(fault.type()), fault.message());
+            }
+            return child.result(result.value());
+        });
+    }
+
+    @Override
+    public <T extends Task<?>> T any(List<T> tasks) {
+        List<Integer> slots = tasks.stream()
+                .map(task -> task instanceof Step<?> step && step.owner().equals(this) ? step.slot : -1)
+                .toList();
+        if (slots.isEmpty() || slots.contains(-1)) {
+            throw Refusals.misuse("any needs at least one task, and only tasks of this run");
+        }
+        Steps.Result first = await(() -> steps.any(slots));
+        return tasks.get(slots.indexOf(Payloads.slots(first.value())[0]));
+    }
+
+    @Override
+    public void compensate(Action undo) {
+        checkCaller();
+        compensations.push(Objects.requireNonNull(undo, "undo"));
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns
+    public <T extends @Nullable Object> T continueAsNew(@Nullable Object input) {
+        checkCaller();
+        if (compensating) {
+            throw Refusals.misuse("a compensation called continueAsNew: catch the failure in the run method instead");
+        }
+        nextInput = type.encodeInput(input);
+        throw new Continuation();
+    }
+
+    @Nullable
+    Bytes nextInput() {
+        return nextInput;
+    }
+
+    /** Waits for the activities that the code did not join, and returns whether a cancellation ended one. */
+    boolean awaitActivities() {
+        while (!unjoined.isEmpty()) {
+            int slot = unjoined.pollFirstEntry().getKey();
+            if (engine(() -> steps.join(slot)).outcome() == HistoryEntry.Outcome.CANCELLED && !compensating) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Waits for the activities that a compensation did not join, and then throws the first failure among them. */
+    void joinActivities() {
+        List<Task<?>> started = List.copyOf(unjoined.values());
+        awaitActivities();
+        started.forEach(Task::join);
+    }
+
+    void beginCompensation() {
+        compensating = true;
+        steps.shield();
+    }
+
+    @Nullable
+    Action nextCompensation() {
+        return compensations.poll();
+    }
+
+    /** Returns the slot of the compensating activity whose failure an exception is or wraps, or -1. */
+    int slotOf(Exception failure) {
+        return failedCompensations.getOrDefault(failure, failedCompensations.getOrDefault(failure.getCause(), -1));
+    }
+
+    private final class Step<T extends @Nullable Object> implements Task<T> {
+        private final int slot;
+        private final Function<Steps.Result, @Nullable Object> decoder;
+
+        Step(int slot, Function<Steps.Result, @Nullable Object> decoder) {
+            this.slot = slot;
+            this.decoder = decoder;
+        }
+
+        RunContext owner() {
+            return RunContext.this;
+        }
+
+        Step<@Nullable Void> withoutResult() {
+            return new Step<@Nullable Void>(slot, result -> {
+                var unused = decoder.apply(result);
+                return null;
+            });
+        }
+
+        @Override
+        @SuppressWarnings({"unchecked", "NullAway"}) // decoded by the codec of T, which decides about null
+        public T join() {
+            return (T) decoder.apply(await(() -> {
+                Steps.Result result = steps.join(slot);
+                unjoined.remove(slot);
+                return result;
+            }));
+        }
+    }
+}

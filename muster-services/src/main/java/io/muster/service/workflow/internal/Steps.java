@@ -1,0 +1,78 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.HistoryEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable operations of one run, as an engine provides them to the thread that replays it. All waits of workflow
+ * code happen here. A step is named by its slot, which counts the calls that add one.
+ *
+ * <p>Any method may throw an {@link Error} to unwind the thread; all later calls must then throw it too. Until {@link
+ * #shield}, a cancellation is delivered once: as a {@code CancelledException} from a call that would add a step, or
+ * as the outcome {@code CANCELLED} of a wait. It never takes the place of an activity that may have begun.
+ */
+public interface Steps {
+    /**
+     * The identity of a run.
+     *
+     * @param key the key of its execution
+     * @param runId the id of its execution
+     * @param version the version that it runs with
+     * @param seed a number that differs between runs
+     * @param started the engine's time of its start
+     */
+    record Run(String key, String runId, int version, long seed, Instant started) {}
+
+    /**
+     * How a step has ended.
+     *
+     * @param outcome {@code OK}, {@code FAILED}, {@code TIMED_OUT} or {@code CANCELLED}
+     * @param value the result or the signal
+     * @param fault the failure; for a child its type is the name of a {@code WorkflowState}
+     * @param attempts the number of attempts at an activity
+     * @param time the engine's time of the end
+     */
+    record Result(
+            HistoryEntry.Outcome outcome,
+            Bytes value,
+            @Nullable Fault fault,
+            int attempts,
+            Instant time) {}
+
+    /** Returns the identity of this run. */
+    Run run();
+
+    /** Starts an activity with its retries, and returns its slot. */
+    int activity(ActivityType type, Bytes arguments);
+
+    /** Starts a timer, and returns its slot. */
+    int timer(Duration duration);
+
+    /** Starts a child, and returns its slot. */
+    int child(WorkflowType type, Bytes input);
+
+    /** Waits for the step in a slot. */
+    Result join(int slot);
+
+    /** Starts a timer and waits for it. */
+    Result sleep(Duration duration);
+
+    /** Waits for the oldest unread signal of a name, with or without a limit. */
+    Result signal(String name, @Nullable Duration limit);
+
+    /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots slot} of the winner. */
+    Result any(List<Integer> slots);
+
+    /** Returns the error that unwinds a run for which this node lacks something. It is replayed later. */
+    Error stall(String lacking);
+
+    /** Sets the status text. */
+    void status(String text);
+
+    /** Begins the compensations: a cancellation now only ends the back-offs of activities that were started earlier. */
+    void shield();
+}

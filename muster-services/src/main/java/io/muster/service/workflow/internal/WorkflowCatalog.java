@@ -1,0 +1,190 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.WorkflowRegistry;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The workflows and activities whose code this node has. This class is thread-safe. */
+public final class WorkflowCatalog implements WorkflowRegistry {
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._:$-]{1,100}");
+
+    private final Payloads payloads = new Payloads();
+    private final Map<String, WorkflowType> workflows = new ConcurrentSkipListMap<>();
+    private final Map<Class<?>, WorkflowType> byClass = new ConcurrentHashMap<>();
+    private final Map<String, ActivityType> activities = new ConcurrentHashMap<>();
+    private final List<Consumer<WorkflowParked>> listeners = new CopyOnWriteArrayList<>();
+    private volatile boolean held;
+    private volatile boolean complete;
+
+    /** Creates an empty catalog. */
+    public WorkflowCatalog() {}
+
+    Payloads payloads() {
+        return payloads;
+    }
+
+    /** Keeps the engine from running code while callers can already start executions, or ends the registration. */
+    public void hold(boolean value) {
+        complete = !value;
+        held = value;
+    }
+
+    /** Returns whether the engine must not run code yet. */
+    public boolean held() {
+        return held;
+    }
+
+    /** Returns the names of the workflows, in order. */
+    public List<String> names() {
+        return List.copyOf(workflows.keySet());
+    }
+
+    /** Returns a workflow by its stored name, or null. */
+    public @Nullable WorkflowType workflow(String name) {
+        return workflows.get(name);
+    }
+
+    /** Returns an activity by its stored name, or null. */
+    public @Nullable ActivityType activity(String name) {
+        return activities.get(name);
+    }
+
+    /** Returns whether a workflow is missing, but may still be registered. */
+    boolean mayArrive(Class<?> type) {
+        return !complete && !byClass.containsKey(type);
+    }
+
+    WorkflowType require(Class<?> type) {
+        WorkflowType found = byClass.get(type);
+        if (found == null) {
+            throw Refusals.misuse(type.getName() + " is not a workflow on this node: annotate it with @Workflow, or"
+                    + " register it with Services.workflowRegistry()");
+        }
+        return found;
+    }
+
+    /** Adds a workflow, or throws {@link IllegalArgumentException} with the remedy. */
+    public synchronized void add(Class<?> type, WorkflowOptions options, WorkflowType.Instances instances) {
+        checkName("workflow", options.name(), workflows.keySet());
+        if (byClass.containsKey(type)) {
+            throw new IllegalArgumentException(type.getName() + " is already registered. Register a class once");
+        }
+        WorkflowType added = new WorkflowType(this, type, options, instances);
+        byClass.put(type, added);
+        workflows.put(options.name(), added);
+    }
+
+    /** Adds an activity with the signature of a method, or throws {@link IllegalArgumentException} with the remedy. */
+    public synchronized ActivityType add(String name, ActivityOptions options, Method method, ActivityType.Body body) {
+        checkName("activity", name, activities.keySet());
+        ActivityType added = new ActivityType(name, options, method, payloads, body);
+        activities.put(name, added);
+        return added;
+    }
+
+    private static void checkName(String what, String name, Set<String> taken) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("'" + Names.shown(name, 40) + "' is not a valid " + what
+                    + " name. Use 1 to 100 letters, digits and . _ - : $");
+        }
+        if (taken.contains(name)) {
+            throw new IllegalArgumentException("another " + what + " has the name '" + name + "'. Use another name");
+        }
+    }
+
+    @Override
+    public <W extends WorkflowCode<?, ?>> void register(
+            Class<W> type, WorkflowOptions options, Supplier<? extends W> instances) {
+        add(type, options, replay -> replay.apply(instances.get()));
+    }
+
+    @Override
+    public <A> A activities(Class<A> type, A implementation, Function<String, ActivityOptions> options) {
+        if (!type.isInterface()) {
+            throw new IllegalArgumentException(type.getName() + " is not an interface. Declare the activities in one");
+        }
+        Map<String, ActivityType> byMethod = new HashMap<>();
+        for (Method method : type.getMethods()) {
+            if (!Modifier.isStatic(method.getModifiers()) && !method.isSynthetic()) {
+                String name = type.getSimpleName() + "." + method.getName();
+                byMethod.put(
+                        method.getName(),
+                        add(
+                                name,
+                                options.apply(method.getName()),
+                                method,
+                                values -> invoke(method, implementation, values)));
+            }
+        }
+        InvocationHandler handler = (proxy, method, given) -> {
+            @Nullable Object[] values = given == null ? new Object[0] : given;
+            ActivityType activity = method.getDeclaringClass() == Object.class ? null : byMethod.get(method.getName());
+            return activity != null && ActivityType.journaled()
+                    ? activity.call(values)
+                    : invoke(method, implementation, values);
+        };
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] values) throws Exception {
+        try {
+            method.trySetAccessible();
+            return method.invoke(target, values);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof Exception failure ? failure : e;
+        }
+    }
+
+    @Override
+    public ActivityContext activityContext() {
+        return CurrentActivity.INSTANCE;
+    }
+
+    @Override
+    public void onParked(Consumer<WorkflowParked> listener) {
+        listeners.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /** Logs that this node has parked an execution, and tells the listeners. */
+    public void parked(WorkflowParked event, @Nullable Throwable cause) {
+        Driver.LOG.log(
+                Level.WARNING,
+                "MUSTER-0887 workflow " + event.type() + "/" + event.key() + " is parked: " + event.reason()
+                        + ". Fix the cause and resume it, or terminate it",
+                cause);
+        for (Consumer<WorkflowParked> listener : listeners) {
+            try {
+                listener.accept(event);
+            } catch (RuntimeException e) {
+                Driver.LOG.log(Level.WARNING, "a listener of parked workflows failed", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowOptions;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A registered workflow: its options, its codecs and its code. This class is thread-safe. */
+public final class WorkflowType {
+    private final WorkflowCatalog catalog;
+    private final WorkflowOptions options;
+    private final TypeCodec<Object> input;
+    private final TypeCodec<Object> result;
+    private final Instances instances;
+
+    /** Provides the application's code for one replay. */
+    public interface Instances {
+        /** Passes an instance to a replay, and keeps it alive until the replay returns. */
+        Ending with(Function<WorkflowCode<?, ?>, Ending> replay) throws Exception;
+    }
+
+    WorkflowType(WorkflowCatalog catalog, Class<?> type, WorkflowOptions options, Instances instances) {
+        Type[] types = arguments(type, Map.of());
+        if (types.length == 0) {
+            throw new IllegalArgumentException(type.getSimpleName()
+                    + " does not name its input and result types. Implement WorkflowCode<I, O>, with Void for none");
+        }
+        this.catalog = catalog;
+        this.options = options;
+        this.input = catalog.payloads().codec(types[0], "the input of " + type.getSimpleName() + ".run");
+        this.result = catalog.payloads().codec(types[1], "the result of " + type.getSimpleName() + ".run");
+        this.instances = instances;
+    }
+
+    /** Returns the type arguments that a type gives to {@link WorkflowCode}, or none. */
+    private static Type[] arguments(Type type, Map<Type, Type> outer) {
+        Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
+        Type[] actual = type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
+        Map<Type, Type> bound = new HashMap<>();
+        for (int i = 0; i < actual.length; i++) {
+            actual[i] = outer.getOrDefault(actual[i], actual[i]);
+            bound.put(raw.getTypeParameters()[i], actual[i]);
+        }
+        return raw == WorkflowCode.class
+                ? actual
+                : Stream.concat(Stream.ofNullable(raw.getGenericSuperclass()), Stream.of(raw.getGenericInterfaces()))
+                        .map(parent -> arguments(parent, bound))
+                        .filter(found -> found.length > 0)
+                        .findFirst()
+                        .orElse(new Type[0]);
+    }
+
+    /** Returns the stored name. */
+    public String name() {
+        return options.name();
+    }
+
+    /** Returns the options. */
+    public WorkflowOptions options() {
+        return options;
+    }
+
+    /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */
+    public Ending run(Steps steps, Bytes encodedInput) {
+        try {
+            return instances.with(
+                    code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput));
+        } catch (Exception e) {
+            return new Ending.Parked(
+                    "the workflow's instance failed: " + Fault.of(e).text(), e, -1);
+        }
+    }
+
+    Bytes encodeInput(@Nullable Object value) {
+        return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encode(value));
+    }
+
+    @Nullable
+    Object input(Bytes bytes) {
+        return Payloads.decode("the input of workflow '" + name() + "'", input, bytes);
+    }
+
+    Bytes encodeResult(@Nullable Object value) {
+        return Payloads.encode("the result of workflow '" + name() + "'", () -> result.encode(value));
+    }
+
+    @Nullable
+    Object result(Bytes bytes) {
+        return Payloads.decode("the result of workflow '" + name() + "'", result, bytes);
+    }
+}

@@ -1,0 +1,236 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.CommandRejectedException;
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.workflow.WorkflowFailure;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.spi.Tracer;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt at an activity, on a thread of its own. It records its outcome; the run's thread watches its timeout. */
+final class ActivityRun {
+    static final String SQL_PREFIX = "w/";
+
+    /** How long interrupted code has to return before its attempt fails without it. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private static final Duration FIRST_STALL = Duration.ofMillis(50);
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(2);
+
+    /** If a later leader exists, the note with this text is refused, which ends this leader's work. */
+    private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
+            + " Give each cluster on this database its own muster.cluster.name, and delete the row";
+
+    private final JournalWorker worker;
+    private final Host host;
+    private final RunWriter writer;
+    private final Wakeup wakeup;
+    private final ActivityType type;
+    private final int slot;
+    private final Attempt attempt;
+    private final int forgiven;
+    private final AtomicBoolean decided = new AtomicBoolean();
+    private volatile boolean finished;
+    /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
+    private @Nullable Thread inCode;
+
+    private long deadline;
+    private boolean timedOut;
+
+    ActivityRun(
+            JournalWorker worker,
+            RunWriter writer,
+            Wakeup wakeup,
+            ActivityType type,
+            int slot,
+            Attempt attempt,
+            int forgiven) {
+        this.worker = worker;
+        this.host = worker.leader().node().host();
+        this.writer = writer;
+        this.wakeup = wakeup;
+        this.type = type;
+        this.slot = slot;
+        this.attempt = attempt;
+        this.forgiven = forgiven;
+    }
+
+    boolean finished() {
+        return finished;
+    }
+
+    void run(Bytes arguments, String trace) throws InterruptedException {
+        try {
+            Duration pause = FIRST_STALL;
+            boolean noted = false;
+            SqlSteps.Result result = once(arguments, trace);
+            while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
+                // One quick repetition, as after a deadlock, is not worth an entry.
+                if (!noted && pause.compareTo(FIRST_STALL) > 0) {
+                    String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
+                    noted = writer.write(
+                            new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
+                }
+                host.sleep(pause);
+                pause = Waits.min(pause.multipliedBy(2), LONGEST_STALL);
+                result = once(arguments, trace);
+            }
+            record(result);
+        } finally {
+            finished = true;
+            wakeup.signal();
+        }
+    }
+
+    private SqlSteps.Result once(Bytes arguments, String trace) throws InterruptedException {
+        ActivityPermits permits = worker.engine().permits();
+        permits.acquire();
+        try {
+            if (!enter()) {
+                throw new InterruptedException("the execution or its leader has ended");
+            }
+            Tracer.Span span = worker.engine().telemetry().activity(trace, type, attempt);
+            Runnable deactivate = span.activate();
+            SqlSteps.Result result = new SqlSteps.Fenced();
+            try {
+                result = call(arguments);
+            } finally {
+                boolean late = leave();
+                result = late && result instanceof SqlSteps.Failed ? timeout() : result;
+                deactivate.run();
+                span.end(
+                        switch (result) {
+                            case SqlSteps.Committed committed -> null;
+                            case SqlSteps.Failed failed ->
+                                Fault.of(failed.cause()).text();
+                            case SqlSteps.Stalled stalled -> stalled.reason();
+                            case SqlSteps.Fenced fenced -> "another node has taken over";
+                        });
+            }
+            return result;
+        } finally {
+            permits.release();
+        }
+    }
+
+    private SqlSteps.Result call(Bytes arguments) throws InterruptedException {
+        try {
+            if (!type.options().sql()) {
+                return new SqlSteps.Committed(type.attempt(arguments, attempt));
+            }
+            SqlSteps.Step step = new SqlSteps.Step(
+                    worker.leader().shard().name(),
+                    attempt.token(),
+                    SQL_PREFIX + attempt.key(),
+                    type.options().timeout());
+            return worker.engine().sql().run(step, connection -> type.attempt(arguments, attempt.with(connection)));
+        } catch (Exception e) {
+            return new SqlSteps.Failed(e);
+        } catch (Error e) {
+            Thread.interrupted();
+            // On a simulated node that has crashed, this throws again.
+            host.sleep(Duration.ZERO);
+            return new SqlSteps.Failed(e);
+        }
+    }
+
+    private boolean enter() {
+        if (!worker.leader().active()) {
+            return false;
+        }
+        synchronized (this) {
+            inCode = decided.get() ? null : Thread.currentThread();
+            deadline = Waits.deadline(host, type.options().timeout());
+            return inCode != null;
+        }
+    }
+
+    private synchronized boolean leave() {
+        inCode = null;
+        Thread.interrupted();
+        return timedOut;
+    }
+
+    private SqlSteps.Failed timeout() {
+        return new SqlSteps.Failed(new TimeoutException(
+                "the attempt did not finish within " + type.options().timeout()));
+    }
+
+    /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
+    Duration enforceTimeout() throws InterruptedException {
+        // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
+        if (type.options().sql()) {
+            return Driver.IDLE;
+        }
+        synchronized (this) {
+            if (inCode == null) {
+                return type.options().timeout();
+            }
+            Duration left = Waits.left(host, deadline);
+            if (left.isPositive()) {
+                return left;
+            }
+            if (!timedOut) {
+                timedOut = true;
+                deadline = Waits.deadline(host, GRACE);
+                inCode.interrupt();
+                return GRACE;
+            }
+            if (!decided.compareAndSet(false, true)) {
+                return Driver.IDLE;
+            }
+        }
+        write(timeout());
+        finished = true;
+        return Duration.ZERO;
+    }
+
+    /** Interrupts the attempt of a terminated execution. It records nothing. */
+    synchronized void abort() {
+        if (decided.compareAndSet(false, true) && inCode != null) {
+            inCode.interrupt();
+        }
+    }
+
+    private void record(SqlSteps.Result result) throws InterruptedException {
+        if (decided.compareAndSet(false, true)) {
+            try {
+                write(result);
+            } catch (CommandRejectedException e) {
+                write(new SqlSteps.Failed(new WorkflowFailure("the result was refused: " + e.getMessage(), e)));
+            }
+        }
+    }
+
+    private void write(SqlSteps.Result result) throws InterruptedException {
+        Throwable cause = result instanceof SqlSteps.Failed failed ? failed.cause() : null;
+        long retryAfter = cause == null
+                ? -1
+                : type.retryAfter(attempt.attempt() - forgiven, cause)
+                        .map(Duration::toMillis)
+                        .orElse(-1L);
+        writer.write(new JournalCommand.Attempted(
+                slot,
+                type.name(),
+                attempt.attempt(),
+                result instanceof SqlSteps.Committed committed ? committed.result() : Bytes.EMPTY,
+                cause == null ? null : Fault.of(cause),
+                retryAfter));
+        worker.engine().telemetry().attempted(type, cause == null);
+        if (cause != null) {
+            Driver.LOG.log(
+                    Level.DEBUG, () -> "activity " + type.name() + " of " + attempt.workflowKey() + " failed", cause);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.internal.ShardPart;
+import io.muster.spi.BlobStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Where this node keeps closed executions: on the heap, or in a {@link BlobStore}. This class is thread-safe. */
+public final class ClosedStore {
+    private static final long DEFAULT_ALLOWANCE = 1L << 30;
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final BlobStore.@Nullable Provider provider;
+    private final @Nullable Path directory;
+    private final Optional<Long> allowance;
+    private @Nullable BlobStore blobs;
+    private boolean closed;
+
+    /** Creates a store that uses the heap. */
+    ClosedStore() {
+        directory = null;
+        provider = null;
+        allowance = Optional.empty();
+    }
+
+    /** Finds the configured store, without opening it. A node without a data directory uses the heap. */
+    public ClosedStore(MusterConfig config) {
+        String name = config.text(ConfigKeys.named("muster.workflow.store")).orElseThrow();
+        directory = config.storage().dataDirectory();
+        provider = name.equals("heap") || directory == null ? null : find(name);
+        allowance = config.number(ConfigKeys.named("muster.workflow.store-max-bytes"))
+                .or(() -> onDisk() ? Optional.of(DEFAULT_ALLOWANCE) : Optional.empty());
+    }
+
+    private static BlobStore.Provider find(String name) {
+        for (BlobStore.Provider found : ServiceLoader.load(BlobStore.Provider.class)) {
+            if (found.name().equals(name)) {
+                return found;
+            }
+        }
+        throw new ServiceException(
+                "MUSTER-0890",
+                ServiceException.Reason.MISUSE,
+                "muster.workflow.store is " + name + ", but its module is not on the class path: add the dependency"
+                        + " io.muster:muster-" + name);
+    }
+
+    /** Returns the workflow part of this node's shards. */
+    public ShardPart<?, ?, ?> part() {
+        return JournalState.part(this);
+    }
+
+    boolean onDisk() {
+        return provider != null;
+    }
+
+    /** Returns the allowance that this node writes to the shards that it leads; empty leaves theirs unchanged. */
+    Optional<Long> allowance() {
+        return allowance;
+    }
+
+    /** Opens the store at its first use, when the node has locked its directory. */
+    synchronized BlobStore blobs() {
+        if (closed) {
+            throw new IllegalStateException("the store of closed workflows was closed with its node");
+        }
+        if (blobs == null) {
+            blobs = Objects.requireNonNull(provider).open(Objects.requireNonNull(directory));
+        }
+        return blobs;
+    }
+
+    /** Closes the store once a node has stopped. The node applies entries until then, also without its services. */
+    public void closeAfter(MusterNode node) {
+        if (!onDisk()) {
+            return;
+        }
+        if (stopped(node)) {
+            close();
+            return;
+        }
+        node.host().start("muster-workflow-store", () -> {
+            try {
+                while (!stopped(node)) {
+                    Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+                }
+            } finally {
+                close();
+            }
+        });
+    }
+
+    private static boolean stopped(MusterNode node) {
+        return node.glance(node.groups().iterator().next()).phase() == ClusterStatus.Phase.STOPPED;
+    }
+
+    private synchronized void close() {
+        closed = true;
+        if (blobs != null) {
+            blobs.close();
+        }
+    }
+}

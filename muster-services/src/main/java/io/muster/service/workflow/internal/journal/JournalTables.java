@@ -1,0 +1,293 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Timers;
+import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of the workflows in one shard, their indexes, and the queries on them. */
+final class JournalTables {
+    static final int SLOTS_MAX = 10_000;
+    static final long BYTES_MAX = 4L << 20;
+    static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
+
+    /** The timer for the closed execution that expires first. No run has the serial 0. */
+    static final Slot.Key RETENTION = new Slot.Key(0, -1);
+
+    /** The open executions. */
+    final Table<RunKey, Execution> executions;
+
+    final ClosedRuns closed;
+    final Counter allowance;
+    final Table<Slot.Key, Slot> slots;
+    final Table<SignalKey, Signal> signals;
+    final Timers<Slot.Key> timers;
+    final Counter serials;
+
+    private final Map<Long, RunKey> bySerial = new HashMap<>();
+    private final Map<WorkflowState, TreeSet<RunKey>> byState = new EnumMap<>(WorkflowState.class);
+    private final TreeSet<Slot.Key> due = new TreeSet<>();
+    private final Map<RunKey, TreeMap<Long, String>> unread = new HashMap<>();
+
+    record SignalKey(RunKey key, long number) {}
+
+    record Signal(String name, Bytes value) {}
+
+    /** An execution with its journal, by slot. */
+    record Copy(Execution execution, Map<Integer, Slot> slots) {}
+
+    JournalTables(PartTables tables, ClosedStore store) {
+        allowance = tables.counter("allowance");
+        closed = new ClosedRuns(store, tables.shard().name(), allowance);
+        tables.add("closed", closed, closed::weight);
+        executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
+        slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight());
+        signals = tables.table(
+                "signals",
+                SignalKey.class,
+                Signal.class,
+                (key, row) -> 400L + row.name().length() + row.value().size());
+        timers = tables.timers("timers", Slot.Key.class);
+        serials = tables.counter("serials");
+        executions.index(this::indexExecution);
+        slots.index((key, before, after) -> {
+            if (after != null && after.phase() == Slot.Phase.DUE) {
+                due.add(key);
+            } else if (before != null && before.phase() == Slot.Phase.DUE) {
+                due.remove(key);
+            }
+        });
+        signals.index((key, before, after) -> {
+            TreeMap<Long, String> names = unread.computeIfAbsent(key.key(), same -> new TreeMap<>());
+            if (after != null) {
+                names.put(key.number(), after.name());
+            } else if (names.remove(key.number()) != null && names.isEmpty()) {
+                unread.remove(key.key());
+            }
+        });
+    }
+
+    private void indexExecution(RunKey key, @Nullable Execution before, @Nullable Execution after) {
+        if (before != null) {
+            if (after != null && before.serial() == after.serial() && before.state() == after.state()) {
+                return;
+            }
+            bySerial.remove(before.serial());
+            inState(before.state()).remove(key);
+        }
+        if (after != null) {
+            bySerial.put(after.serial(), key);
+            byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(key);
+        }
+    }
+
+    /** Queries run on many threads at once, so this adds no set. */
+    private NavigableSet<RunKey> inState(WorkflowState state) {
+        if (state.closed()) {
+            return closed.inState(state);
+        }
+        TreeSet<RunKey> keys = byState.get(state);
+        return keys != null ? keys : Collections.emptyNavigableSet();
+    }
+
+    @Nullable
+    RunKey keyOf(long serial) {
+        return bySerial.get(serial);
+    }
+
+    @Nullable
+    Execution run(long serial) {
+        RunKey key = bySerial.get(serial);
+        return key == null ? null : executions.find(key);
+    }
+
+    @Nullable
+    Slot slot(long serial, int slot) {
+        return slots.find(new Slot.Key(serial, slot));
+    }
+
+    /** Returns the activities of a run whose next attempt is due. */
+    Map<Integer, Slot> due(long serial) {
+        if (due.isEmpty()) {
+            return Map.of();
+        }
+        Map<Integer, Slot> attempts = new TreeMap<>();
+        for (Slot.Key key : due.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
+            attempts.put(key.slot(), slots.require(key));
+        }
+        return attempts;
+    }
+
+    /** Returns the names of the unread signals of an execution, by number. */
+    SortedMap<Long, String> unread(RunKey key) {
+        TreeMap<Long, String> names = unread.get(key);
+        return names != null ? names : Collections.emptySortedMap();
+    }
+
+    /** Returns an open or a closed execution, or null. */
+    @Nullable
+    Execution find(RunKey key) {
+        Execution open = executions.find(key);
+        Copy copy = open == null ? closed.find(key) : null;
+        return copy == null ? open : copy.execution();
+    }
+
+    /** Moves an execution that has ended, with its journal, to the closed ones. */
+    void close(RunKey key, Execution run) {
+        Copy copy = withJournal(run);
+        copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
+        executions.remove(key);
+        closed.add(key, copy);
+        scheduleExpiry();
+    }
+
+    void scheduleExpiry() {
+        OptionalLong next = closed.nextExpiry();
+        if (next.isPresent()) {
+            Instant time = Instant.ofEpochMilli(next.getAsLong());
+            if (timers.due(RETENTION).filter(time::equals).isEmpty()) {
+                timers.set(RETENTION, time);
+            }
+        }
+    }
+
+    int count(WorkflowState state) {
+        return inState(state).size();
+    }
+
+    List<Long> running() {
+        return inState(WorkflowState.RUNNING).stream()
+                .map(key -> executions.require(key).serial())
+                .toList();
+    }
+
+    List<RunKey> keys(List<WorkflowState> states) {
+        return states.stream().flatMap(state -> inState(state).stream()).toList();
+    }
+
+    /** Returns whether an execution waits for a signal of this name. */
+    boolean awaits(Execution run, String signal) {
+        Execution.Await await = run.await();
+        Slot slot = await == null ? null : slot(run.serial(), await.slot());
+        return slot != null
+                && !slot.done()
+                && slot.kind() == HistoryEntry.Kind.SIGNAL
+                && slot.name().equals(signal);
+    }
+
+    Set<String> openRunNames() {
+        return Stream.of(WorkflowState.values())
+                .filter(state -> !state.closed())
+                .flatMap(state -> inState(state).stream())
+                .map(key -> executions.require(key).origin().runName())
+                .collect(Collectors.toSet());
+    }
+
+    @Nullable
+    Copy copy(RunKey key) {
+        Execution run = executions.find(key);
+        return run == null ? closed.find(key) : withJournal(run);
+    }
+
+    private Copy withJournal(Execution run) {
+        Map<Integer, Slot> journal = new TreeMap<>();
+        for (int i = 0; i < run.length(); i++) {
+            Slot slot = slot(run.serial(), i);
+            if (slot != null) {
+                journal.put(i, slot);
+            }
+        }
+        return new Copy(run, journal);
+    }
+
+    /** Returns the first matches after a key, at most {@code max} for each state. */
+    List<WorkflowInfo> page(WorkflowQuery query, RunKey after, int max) {
+        List<RunKey> keys = new ArrayList<>();
+        for (WorkflowState state : query.state() == null ? List.of(WorkflowState.values()) : List.of(query.state())) {
+            collect(inState(state), query, after, keys.size() + max, keys);
+        }
+        return keys.stream()
+                .sorted()
+                .limit(max)
+                .map(key -> info(key, Objects.requireNonNull(find(key))))
+                .toList();
+    }
+
+    /** Seeks to the prefix within each type, so the cost does not depend on the keys that do not match. */
+    private static void collect(
+            NavigableSet<RunKey> all, WorkflowQuery query, RunKey after, int max, List<RunKey> keys) {
+        String only = query.type();
+        RunKey next = all.higher(after);
+        while (next != null && keys.size() < max && (only == null || next.type().compareTo(only) <= 0)) {
+            RunKey first = new RunKey(only == null ? next.type() : only, query.keyPrefix());
+            if (next.compareTo(first) < 0) {
+                next = all.ceiling(first);
+            } else if (next.key().startsWith(query.keyPrefix())) {
+                keys.add(next);
+                next = all.higher(next);
+            } else {
+                next = all.ceiling(new RunKey(next.type() + '\0', ""));
+            }
+        }
+    }
+
+    WorkflowEngine.@Nullable Snapshot snapshot(RunKey key) {
+        Execution run = find(key);
+        return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result());
+    }
+
+    private WorkflowInfo info(RunKey key, Execution run) {
+        return new WorkflowInfo(
+                key.type(),
+                key.key(),
+                run.origin().runId().toString(),
+                run.state(),
+                run.origin().spec().version(),
+                run.status(),
+                waitingFor(run),
+                run.failure(),
+                run.cancel() != Execution.Cancel.NONE,
+                run.length(),
+                Instant.ofEpochMilli(run.origin().started()),
+                Instant.ofEpochMilli(run.updated()));
+    }
+
+    private String waitingFor(Execution run) {
+        Execution.Await await = run.await();
+        Slot slot = await == null ? null : slot(run.serial(), await.slot());
+        if (await == null || slot == null || !run.stall().isEmpty()) {
+            return run.stall();
+        }
+        return (slot.phase() == Slot.Phase.BACKOFF ? "a retry of " : "")
+                + Slot.describe(slot.kind(), slot.name())
+                + (slot.kind() == HistoryEntry.Kind.CHILD
+                        ? " with the key " + run.origin().stepKey(await.slot())
+                        : "")
+                + timers.due(new Slot.Key(run.serial(), await.slot()))
+                        .map(time -> " until " + time)
+                        .orElse("");
+    }
+}

@@ -1,0 +1,215 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.CommandRejectedException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.sharding.internal.PartWorker;
+import io.muster.service.sharding.internal.ShardLeader;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.spi.Tracer;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a thread to each execution of one shard that can go on, while this node leads the shard. */
+final class JournalWorker implements PartWorker {
+    private static final int THREADS_MAX = 512;
+
+    private final JournalEngine engine;
+    private final ClosedStore store;
+    private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
+    private final Map<Long, Wakeup> live = new HashMap<>();
+    private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
+
+    private record Found(RunKey key, Execution execution) {}
+
+    JournalWorker(
+            JournalEngine engine, ClosedStore store, ShardLeader<JournalState, JournalCommand, JournalReply> leader) {
+        this.engine = engine;
+        this.store = store;
+        this.leader = leader;
+    }
+
+    JournalEngine engine() {
+        return engine;
+    }
+
+    ShardLeader<JournalState, JournalCommand, JournalReply> leader() {
+        return leader;
+    }
+
+    @Override
+    public void notice(Object notice) {
+        switch ((Notice) notice) {
+            case Notice.Ready ready -> offer(ready.serial());
+            case Notice.Started started -> engine.telemetry().started(started.type());
+            case Notice.Closed closed -> engine.telemetry().closed(closed.type(), closed.state());
+            case Notice.Large large ->
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0888 the journal of workflow " + large.key() + " is half full; it is parked at "
+                                + JournalTables.SLOTS_MAX + " steps or 4 MiB. Call continueAsNew");
+        }
+    }
+
+    @Override
+    public void scan() {
+        store.allowance()
+                .filter(bytes -> !bytes.equals(
+                        leader.read(state -> state.tables().allowance.value())))
+                .ifPresent(
+                        bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
+        leader.read(state -> state.tables().running()).forEach(this::offer);
+        AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
+        engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
+            // The rows in question are days old, so one view of the open runs serves the whole sweep.
+            Set<String> runs = open.updateAndGet(known ->
+                    known != null ? known : leader.read(state -> state.tables().openRunNames()));
+            String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
+            return runs == null || runs.contains(run) || !leader.active();
+        });
+    }
+
+    private synchronized void offer(long serial) {
+        Wakeup wakeup = live.get(serial);
+        if (wakeup != null) {
+            wakeup.signal();
+        } else if (!engine.catalog().held()) {
+            queued.add(serial);
+            startQueued();
+        }
+    }
+
+    private void startQueued() {
+        while (live.size() < THREADS_MAX && !queued.isEmpty()) {
+            long serial = queued.removeFirst();
+            Wakeup wakeup = new Wakeup(leader.node().host());
+            if (leader.start("muster-workflow", () -> serve(serial, wakeup))) {
+                live.put(serial, wakeup);
+            }
+        }
+    }
+
+    /** Returns whether a waiting run may keep its thread for a moment, which saves a replay. */
+    boolean mayLinger() {
+        synchronized (this) {
+            if (live.size() > THREADS_MAX / 2) {
+                return false;
+            }
+        }
+        return leader.accepting();
+    }
+
+    private @Nullable Found runnable(long serial) {
+        return leader.<@Nullable Found>read(state -> {
+            RunKey key = state.tables().keyOf(serial);
+            Execution run = state.tables().run(serial);
+            return key != null && run != null && run.state() == WorkflowState.RUNNING ? new Found(key, run) : null;
+        });
+    }
+
+    private void serve(long serial, Wakeup wakeup) throws InterruptedException {
+        boolean replayed;
+        try {
+            Found found = runnable(serial);
+            replayed = found == null || take(found.key(), found.execution(), wakeup);
+        } finally {
+            synchronized (this) {
+                live.remove(serial);
+                startQueued();
+            }
+        }
+        // A notice that came while the thread was unwinding has woken no replay.
+        if (replayed && leader.accepting() && runnable(serial) != null) {
+            offer(serial);
+        }
+    }
+
+    /** Replays a run, or returns false if this node cannot. */
+    private boolean take(RunKey key, Execution run, Wakeup wakeup) throws InterruptedException {
+        WorkflowType type = engine.catalog().workflow(key.type());
+        int version = run.origin().spec().version();
+        if (type == null
+                || type.options().version() < version
+                || !engine.verifier().admits(key.type())) {
+            String stall = "a leader that can run version " + version + " of this workflow; node '"
+                    + leader.node().id() + "' "
+                    + (type == null
+                            ? "lacks it"
+                            : type.options().version() < version ? "has an older one" : "has not verified its code");
+            if (!stall.equals(run.stall())) {
+                new RunWriter(leader, run, null).write(new JournalCommand.Note(stall));
+            }
+            return false;
+        }
+        boolean inherited = run.token() != leader.token();
+        Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
+        RunWriter writer = new RunWriter(leader, run, permit.orElse(null));
+        LiveSteps steps = new LiveSteps(this, key, run, writer, wakeup);
+        try {
+            Ending ending = inherited && permit.isEmpty()
+                    ? new Ending.Parked(
+                            ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
+                    : replay(type, key, run, steps);
+            if (ending != null) {
+                finish(type, key, ending, writer);
+            }
+        } finally {
+            writer.releasePermit();
+        }
+        return !steps.stalled();
+    }
+
+    private @Nullable Ending replay(WorkflowType type, RunKey key, Execution run, LiveSteps steps)
+            throws InterruptedException {
+        Tracer.Span span = engine.telemetry().replay(key, run);
+        Runnable deactivate = span.activate();
+        Ending ending = null;
+        try {
+            ending = steps.replay(type, leader.node().host());
+            steps.drain();
+            return ending;
+        } catch (Unwind terminated) {
+            return null;
+        } finally {
+            deactivate.run();
+            span.end(
+                    ending instanceof Ending.Parked parked
+                            ? parked.reason()
+                            : ending instanceof Ending.Closed closed && closed.state() == WorkflowState.FAILED
+                                    ? closed.failure()
+                                    : null);
+        }
+    }
+
+    private void finish(WorkflowType type, RunKey key, Ending ending, RunWriter writer) throws InterruptedException {
+        JournalCommand.Progress progress =
+                switch (ending) {
+                    case Ending.Closed end -> new JournalCommand.End(end.state(), end.result(), end.failure());
+                    case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
+                    case Ending.Parked parked ->
+                        new JournalCommand.Park(Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), parked.retry());
+                };
+        try {
+            if (writer.write(progress) && ending instanceof Ending.Parked parked) {
+                engine.telemetry().parked(key.type());
+                engine.catalog().parked(new WorkflowParked(key.type(), key.key(), parked.reason()), parked.cause());
+            }
+        } catch (CommandRejectedException e) {
+            if (ending instanceof Ending.Parked) {
+                throw e;
+            }
+            finish(type, key, new Ending.Parked("its end was refused: " + e.getMessage(), e, -1), writer);
+        }
+    }
+}

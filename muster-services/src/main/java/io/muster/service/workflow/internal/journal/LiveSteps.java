@@ -1,0 +1,306 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.CommandRejectedException;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.sharding.internal.ShardLeader;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Attempt;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays one run on the leader, and continues it. Only the run's thread uses this class; it starts a thread for each
+ * attempt at an activity, and watches their timeouts while it waits.
+ */
+final class LiveSteps extends ReplaySteps {
+    /** How long a thread waits for timers, signals or children before it is unwound. */
+    private static final Duration LINGER = Duration.ofSeconds(1);
+
+    /** How long a new status waits for an entry to carry it. */
+    private static final Duration STATUS_DELAY = Duration.ofMillis(100);
+
+    private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
+
+    private final JournalWorker worker;
+    private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
+    private final Host host;
+    private final RunKey key;
+    private final Origin origin;
+    private final RunWriter writer;
+    private final Wakeup wakeup;
+    private final Map<Integer, Call> open = new HashMap<>();
+    private final Set<Integer> unstarted = new TreeSet<>();
+    private final Map<Integer, ActivityRun> running = new TreeMap<>();
+    private Execution execution;
+    /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
+    private boolean ahead;
+
+    private boolean stalled;
+
+    private record Call(ActivityType type, Bytes arguments) {}
+
+    private record View(Execution execution, @Nullable Slot slot, Map<Integer, Slot> due) {}
+
+    LiveSteps(JournalWorker worker, RunKey key, Execution execution, RunWriter writer, Wakeup wakeup) {
+        super(key, execution.origin());
+        this.worker = worker;
+        this.leader = worker.leader();
+        this.host = leader.node().host();
+        this.key = key;
+        this.origin = execution.origin();
+        this.execution = execution;
+        this.writer = writer;
+        this.wakeup = wakeup;
+        this.ahead = origin.token() == leader.token();
+    }
+
+    /**
+     * Repeats a refused read for as long as this node leads. A suspension would lose track of the running attempts,
+     * and the next replay would start them again or cancel their steps.
+     */
+    private @Nullable View read(int slot) {
+        while (true) {
+            try {
+                return leader.<@Nullable View>read(state -> {
+                    JournalTables tables = state.tables();
+                    Execution run = tables.run(origin.serial());
+                    return run == null
+                            ? null
+                            : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
+                });
+            } catch (MusterException e) {
+                Driver.LOG.log(Level.DEBUG, () -> "workflow " + key + " reads again after " + e.getMessage());
+                pause(AFTER_REFUSAL);
+            }
+        }
+    }
+
+    private View look(int slot) {
+        View view = read(slot);
+        if (view == null || view.execution().state().closed()) {
+            running.values().forEach(ActivityRun::abort);
+            throw suspend();
+        }
+        execution = view.execution();
+        return view;
+    }
+
+    @Override
+    int length() {
+        return execution.length();
+    }
+
+    @Override
+    @Nullable
+    Slot recorded(int slot) {
+        return look(slot).slot();
+    }
+
+    @Override
+    boolean cancelledAt(int slot, HistoryEntry.Kind kind) {
+        if (slot < length()) {
+            return false;
+        }
+        if (execution.cancel() == Execution.Cancel.REQUESTED
+                && mode(slot) == Execution.Mode.CANCELLABLE
+                && (ahead || kind != HistoryEntry.Kind.ACTIVITY)) {
+            add(new JournalCommand.Schedule(slot, HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, -1, null));
+            return true;
+        }
+        // Compensations may pass the limit: they are no more than the steps that they undo.
+        long factor = mode(slot) == Execution.Mode.SHIELDED ? 2 : 1;
+        if (slot >= factor * JournalTables.SLOTS_MAX || execution.bytes() >= factor * JournalTables.BYTES_MAX) {
+            throw park("the journal is full, with " + slot + " steps and " + execution.bytes()
+                    + " bytes; call continueAsNew before " + JournalTables.SLOTS_MAX + " steps or "
+                    + JournalTables.BYTES_MAX + " bytes");
+        }
+        return false;
+    }
+
+    @Override
+    void begin(int slot, ActivityType type, Bytes arguments, @Nullable Slot row) {
+        open.put(slot, new Call(type, arguments));
+        if (row == null) {
+            unstarted.add(slot);
+        }
+        // Until the whole journal has matched, no activity may have an effect.
+        if (calls() >= length()) {
+            startUnstarted();
+        }
+    }
+
+    private void startUnstarted() {
+        unstarted.forEach(slot -> start(slot, 1, 0));
+        unstarted.clear();
+    }
+
+    private void start(int slot, int attempt, int forgiven) {
+        Call call = open.get(slot);
+        if (call == null) {
+            throw park(difference(slot, "waits before it reaches that slot"));
+        }
+        Attempt context = new Attempt(origin.stepKey(slot), attempt, leader.token(), key.key(), null);
+        ActivityRun activity = new ActivityRun(worker, writer, wakeup, call.type(), slot, context, forgiven);
+        String trace = WorkflowTelemetry.trace(key, origin.runId());
+        if (!leader.start("muster-activity", () -> activity.run(call.arguments(), trace))) {
+            throw suspend();
+        }
+        running.put(slot, activity);
+    }
+
+    @Override
+    void add(JournalCommand.Progress step) {
+        startUnstarted();
+        try {
+            if (!writer.write(step)) {
+                running.values().forEach(ActivityRun::abort);
+                throw suspend();
+            }
+        } catch (InterruptedException e) {
+            throw suspend();
+        } catch (CommandRejectedException e) {
+            throw park("a step was refused: " + e.getMessage());
+        }
+    }
+
+    @Override
+    boolean busy() {
+        return !running.isEmpty() || !unstarted.isEmpty();
+    }
+
+    @Override
+    Slot await(int slot) {
+        long statusDue = Waits.deadline(host, STATUS_DELAY);
+        long lingerEnd = Waits.deadline(host, LINGER);
+        while (true) {
+            // Before the look: an attempt that has finished here has its entry in the state.
+            Duration pause = supervise();
+            View view = look(slot);
+            Slot row = view.slot();
+            if (row != null && row.done()) {
+                open.remove(slot);
+                running.remove(slot);
+                ahead |= row.token() == leader.token();
+                return row;
+            }
+            startDue(slot, view);
+            boolean idle = execution.state() == WorkflowState.WAITING;
+            Execution.Await wanted = new Execution.Await(slot, mode(slot));
+            if (row == null && !running.containsKey(slot)) {
+                // The attempt ended without an entry, because this leader is ending.
+                throw suspend();
+            } else if (!running.containsKey(slot) && (!wanted.equals(execution.await()) || (!busy() && !idle))) {
+                add(new JournalCommand.Wait(slot, mode(slot), busy()));
+                lingerEnd = Waits.deadline(host, LINGER);
+            } else if (idle) {
+                linger(Waits.left(host, lingerEnd));
+            } else if (!writer.statusChanged()) {
+                pause(pause);
+            } else if (Waits.left(host, statusDue).isPositive()) {
+                pause(Waits.min(pause, Waits.left(host, statusDue)));
+            } else {
+                add(new JournalCommand.Note(execution.stall()));
+            }
+        }
+    }
+
+    private void startDue(int awaited, View view) {
+        // A resumed compensation is the only step that is pending again after the code had passed it.
+        if (calls() < length() && (view.slot() == null || mode(awaited) != Execution.Mode.SHIELDED)) {
+            throw park(difference(firstUnreached(), "waits for slot " + awaited));
+        }
+        startUnstarted();
+        view.due().forEach((slot, row) -> {
+            if (!running.containsKey(slot)) {
+                start(slot, row.attempts() + 1, row.forgiven());
+            }
+        });
+    }
+
+    private void linger(Duration left) {
+        if (!left.isPositive() || !worker.mayLinger()) {
+            throw suspend();
+        }
+        pause(left);
+    }
+
+    private void pause(Duration limit) {
+        try {
+            wakeup.await(limit);
+        } catch (InterruptedException e) {
+            Driver.LOG.log(Level.TRACE, "the wait of a workflow was interrupted");
+        }
+        if (!leader.active()) {
+            throw suspend();
+        }
+    }
+
+    /** Forgets finished attempts, enforces timeouts, and returns the time until the next of those. */
+    private Duration supervise() {
+        Duration next = Driver.IDLE;
+        try {
+            for (var each = running.values().iterator(); each.hasNext(); ) {
+                ActivityRun activity = each.next();
+                next = Waits.min(next, activity.enforceTimeout());
+                if (activity.finished()) {
+                    each.remove();
+                }
+            }
+        } catch (InterruptedException e) {
+            throw suspend();
+        }
+        return next;
+    }
+
+    /** Waits for the attempts that still run, so that no later replay runs one beside itself. */
+    void drain() throws InterruptedException {
+        try {
+            for (Duration pause = supervise(); !running.isEmpty(); pause = supervise()) {
+                look(0);
+                pause(pause);
+            }
+        } catch (Unwind e) {
+            if (!leader.active()) {
+                throw new InterruptedException(
+                        "this node no longer leads " + leader.shard().name());
+            }
+        }
+    }
+
+    @Override
+    public void status(String text) {
+        check();
+        writer.status(text);
+    }
+
+    @Override
+    public Error stall(String lacking) {
+        check();
+        stalled = true;
+        String text = lacking + " on node '" + leader.node().id() + "'";
+        if (!text.equals(execution.stall())) {
+            // The journal may not have matched yet, so no activity may start.
+            unstarted.clear();
+            add(new JournalCommand.Note(text));
+        }
+        return suspend();
+    }
+
+    /** Returns whether the run lacks something, so that an immediate replay would be in vain. */
+    boolean stalled() {
+        return stalled;
+    }
+}

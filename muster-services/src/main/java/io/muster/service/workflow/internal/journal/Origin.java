@@ -1,0 +1,63 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What stays the same during one run of an execution.
+ *
+ * @param serial the number of the run in its shard; commands and slots name the run by it
+ * @param runId the id of the execution
+ * @param generation how often the execution has continued as new
+ * @param spec the version, retention and input
+ * @param inputHash the first 64 bits of the SHA-256 of the first input
+ * @param started the log time at which the execution began
+ * @param begun the log time at which this run began
+ * @param token the shard's token at that time
+ * @param parent the step that awaits this execution, or null
+ */
+record Origin(
+        long serial,
+        UUID runId,
+        int generation,
+        Spec spec,
+        long inputHash,
+        long started,
+        long begun,
+        long token,
+        @Nullable Parent parent) {
+    /** What a starter decides. The retention is in milliseconds. */
+    record Spec(int version, long retention, Bytes input) {
+        static Spec of(WorkflowType type, Bytes input) {
+            return new Spec(type.options().version(), type.options().retention().toMillis(), input);
+        }
+    }
+
+    record Parent(ShardId shard, long serial, int slot) {}
+
+    /** Returns the text that the keys of all steps of this run begin with. */
+    String runName() {
+        return generation == 0 ? runId.toString() : runId + "." + generation;
+    }
+
+    /** Returns the key of an activity or a child. */
+    String stepKey(int slot) {
+        return runName() + ":" + slot;
+    }
+
+    Origin withoutInput() {
+        Spec kept = new Spec(spec.version(), spec.retention(), Bytes.EMPTY);
+        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, null);
+    }
+
+    Steps.Run run(RunKey key) {
+        long seed = runId.getMostSignificantBits() * 31 + runId.getLeastSignificantBits() + generation;
+        return new Steps.Run(
+                key.key(), runId.toString(), spec.version(), seed * 0x9E3779B97F4A7C15L, Instant.ofEpochMilli(begun));
+    }
+}

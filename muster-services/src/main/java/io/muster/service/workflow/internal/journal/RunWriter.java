@@ -1,0 +1,55 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.sharding.internal.ShardLeader;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the progress of one run under the leader's token. The run's thread and its activities share it. */
+final class RunWriter {
+    private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
+    private final long serial;
+    private volatile String status;
+    private volatile String storedStatus;
+    private volatile ShardLeader.@Nullable Permit permit;
+
+    RunWriter(
+            ShardLeader<JournalState, JournalCommand, JournalReply> leader,
+            Execution run,
+            ShardLeader.@Nullable Permit permit) {
+        this.leader = leader;
+        this.serial = run.serial();
+        this.status = run.status();
+        this.storedStatus = run.status();
+        this.permit = permit;
+    }
+
+    void status(String text) {
+        status = text;
+    }
+
+    boolean statusChanged() {
+        return !status.equals(storedStatus);
+    }
+
+    /** Returns whether the run was still open. */
+    boolean write(JournalCommand.Progress progress) throws InterruptedException {
+        String text = status;
+        JournalReply reply =
+                leader.write(new JournalCommand.Advance(serial, text.equals(storedStatus) ? null : text, progress));
+        storedStatus = text;
+        if (progress instanceof JournalCommand.Attempted
+                || (progress instanceof JournalCommand.Note note
+                        && !note.stall().isEmpty())) {
+            releasePermit();
+        }
+        return reply.status() == JournalReply.Status.OK;
+    }
+
+    /** Lets other inherited work run, once this run has shown that it does not end the JVM. */
+    synchronized void releasePermit() {
+        ShardLeader.Permit held = permit;
+        permit = null;
+        if (held != null) {
+            held.close();
+        }
+    }
+}

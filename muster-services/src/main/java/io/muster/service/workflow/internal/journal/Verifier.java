@@ -1,0 +1,149 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.ConfigKeys;
+import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.WorkflowMismatch;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays the open executions without effects. With {@code muster.workflow.verify} it does so after the start, and
+ * keeps this node from running a workflow until all its executions match.
+ */
+final class Verifier {
+    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final Duration FIRST_LOOK = Duration.ofMillis(100);
+    private static final String PENDING = "MUSTER-0889 the open workflows have not been verified yet";
+
+    private final JournalEngine engine;
+    private final Host host;
+    private final boolean required;
+    private final Driver driver;
+    private final Set<String> admitted = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable String mismatch = PENDING;
+    private long notBefore;
+
+    Verifier(JournalEngine engine, MusterNode node) {
+        this.engine = engine;
+        this.host = node.host();
+        this.required =
+                node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"));
+        this.driver = new Driver(host, "muster-workflow-verify");
+        this.notBefore = host.nanoTime();
+    }
+
+    void start() {
+        if (required) {
+            driver.start(this::step);
+        }
+    }
+
+    void stop() {
+        driver.stop();
+    }
+
+    boolean admits(String type) {
+        return !required || admitted.contains(type);
+    }
+
+    Optional<String> unready() {
+        if (!required) {
+            return Optional.empty();
+        }
+        String known = mismatch;
+        return Optional.ofNullable(
+                known == null && !admitted.containsAll(engine.catalog().names()) ? PENDING : known);
+    }
+
+    private Duration step() {
+        if (unready().isEmpty()) {
+            return Driver.IDLE;
+        }
+        if (engine.catalog().held() || Waits.left(host, notBefore).isPositive()) {
+            return FIRST_LOOK;
+        }
+        Set<String> clean = new TreeSet<>(engine.catalog().names());
+        List<WorkflowMismatch> first = new ArrayList<>();
+        // An execution that is parked already must not stop the update that fixes another one.
+        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING), found -> {
+            clean.remove(found.type());
+            if (first.isEmpty()) {
+                first.add(found);
+            }
+        });
+        admitted.addAll(clean);
+        String text = first.isEmpty()
+                ? null
+                : "MUSTER-0889 this node cannot replay workflow "
+                        + first.getFirst().type() + "/"
+                        + first.getFirst().key() + ": " + first.getFirst().difference()
+                        + ". Deploy code that matches, or terminate the execution";
+        if (text != null && !text.equals(mismatch)) {
+            Driver.LOG.log(Level.WARNING, text);
+        }
+        mismatch = text;
+        notBefore = Waits.deadline(host, text == null ? Duration.ZERO : AGAIN);
+        return FIRST_LOOK;
+    }
+
+    List<WorkflowMismatch> verify() {
+        List<WorkflowMismatch> all = new ArrayList<>();
+        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), found -> {
+            if (all.size() < WorkflowEngine.MISMATCHES_MAX) {
+                all.add(found);
+            }
+        });
+        return all;
+    }
+
+    private void replayAll(List<WorkflowState> states, Consumer<WorkflowMismatch> report) {
+        for (ShardId shard : engine.shards()) {
+            // One read for all states, so that an execution that changes its state is not missed.
+            JournalQueries.Keys open = engine.read(
+                    shard, Consistency.LINEARIZABLE, JournalQueries.KEYS, new JournalQueries.States(states));
+            for (RunKey key : Objects.requireNonNull(open).keys()) {
+                JournalTables.Copy copy = engine.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
+                String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy);
+                if (copy != null && difference != null) {
+                    report.accept(new WorkflowMismatch(
+                            key.type(), key.key(), copy.execution().state(), difference));
+                }
+            }
+        }
+    }
+
+    private @Nullable String replay(RunKey key, JournalTables.Copy copy) {
+        WorkflowType type = engine.catalog().workflow(key.type());
+        if (type == null) {
+            return "this node has no workflow named '" + key.type() + "'";
+        }
+        // A run of a newer version waits for another leader, and is never parked here.
+        if (type.options().version() < copy.execution().origin().spec().version()) {
+            return null;
+        }
+        try {
+            return new DrySteps(key, copy).replay(type, host) instanceof Ending.Parked parked ? parked.reason() : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "the replay was interrupted";
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.spi.Telemetry;
+import io.muster.spi.Tracer;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+
+/** The metrics and spans of workflows. All spans of one execution share a trace, on whichever node they are made. */
+final class WorkflowTelemetry {
+    private final Telemetry telemetry;
+    private final WorkflowCatalog catalog;
+
+    WorkflowTelemetry(Telemetry telemetry, WorkflowCatalog catalog) {
+        this.telemetry = telemetry;
+        this.catalog = catalog;
+    }
+
+    static String trace(RunKey key, UUID runId) {
+        return "workflow/" + key + "/" + runId;
+    }
+
+    void gauges(ToLongFunction<WorkflowState> executions, ActivityPermits permits) {
+        for (WorkflowState state : WorkflowState.values()) {
+            telemetry.gauge("muster_workflows{state=\"" + label(state) + "\"}", () -> executions.applyAsLong(state));
+        }
+        telemetry.gauge("muster_activities_running", permits::used);
+    }
+
+    private static String label(WorkflowState state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Only registered names become labels, which bounds their number. */
+    private void count(String metric, String type, String more) {
+        String label = catalog.workflow(type) == null ? "" : type;
+        telemetry.counter(metric + "{type=\"" + label + "\"" + more + "}").increment();
+    }
+
+    void started(String type) {
+        count("muster_workflows_started_total", type, "");
+    }
+
+    void closed(String type, WorkflowState state) {
+        count("muster_workflows_closed_total", type, ",state=\"" + label(state) + "\"");
+    }
+
+    void parked(String type) {
+        count("muster_workflows_parked_total", type, "");
+    }
+
+    void attempted(ActivityType type, boolean succeeded) {
+        telemetry
+                .counter("muster_activity_attempts_total{activity=\"" + type.name() + "\",outcome=\""
+                        + (succeeded ? "ok" : "failed") + "\"}")
+                .increment();
+    }
+
+    /** Links the caller's span to the trace of the execution. */
+    void linkStart(RunKey key, UUID runId) {
+        span(key, runId, "muster.workflow.start").end(null);
+    }
+
+    Tracer.Span replay(RunKey key, Execution run) {
+        return span(key, run.origin().runId(), "muster.workflow.run");
+    }
+
+    private Tracer.Span span(RunKey key, UUID runId, String name) {
+        return telemetry
+                .tracer()
+                .start(
+                        trace(key, runId),
+                        name,
+                        Map.of("muster.workflow.type", key.type(), "muster.workflow.key", key.key()));
+    }
+
+    Tracer.Span activity(String trace, ActivityType type, Attempt attempt) {
+        Map<String, String> attributes = Map.of(
+                "muster.activity.name", type.name(),
+                "muster.activity.key", attempt.key(),
+                "muster.activity.attempt", Integer.toString(attempt.attempt()));
+        return telemetry.tracer().start(trace, "muster.activity", attributes);
+    }
+}

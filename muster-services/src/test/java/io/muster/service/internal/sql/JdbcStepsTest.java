@@ -1,0 +1,192 @@
+package io.muster.service.internal.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The behaviour of SQL steps that H2 can show. {@link PostgresStepsTest} repeats it, and adds the locks. */
+class JdbcStepsTest {
+    static final Duration LONG = Duration.ofSeconds(30);
+    static final Bytes ONE = Bytes.of(new byte[] {1});
+
+    final List<Thread> threads = new CopyOnWriteArrayList<>();
+    volatile Duration clockOffset = Duration.ZERO;
+    DataSource database;
+    JdbcSteps steps;
+
+    DataSource newDatabase() throws SQLException {
+        JdbcDataSource h2 = new JdbcDataSource();
+        h2.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        return h2;
+    }
+
+    @BeforeEach
+    void createLedger() throws SQLException {
+        database = newDatabase();
+        steps = node(database);
+        execute("create table ledger (id int)");
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    int rows(String table) {
+        try (Connection connection = database.getConnection();
+                ResultSet count = connection.createStatement().executeQuery("select count(*) from " + table)) {
+            count.next();
+            return count.getInt(1);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    JdbcSteps node(DataSource source) {
+        JdbcSteps made = new JdbcSteps("test");
+        made.use(source);
+        made.start(new Host() {
+            @Override
+            public long nanoTime() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public InstantSource clock() {
+                return InstantSource.offset(InstantSource.system(), clockOffset);
+            }
+
+            @Override
+            public Thread start(String name, Runnable task) {
+                threads.add(Thread.startVirtualThread(task));
+                return threads.getLast();
+            }
+
+            @Override
+            public void sleep(Duration duration) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public <T> T await(CompletableFuture<T> future, Duration limit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
+                return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        });
+        return made;
+    }
+
+    static SqlSteps.Step step(long token, String key) {
+        return new SqlSteps.Step("shard", token, key, LONG);
+    }
+
+    static Bytes book(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("insert into ledger values (1)");
+        }
+        return ONE;
+    }
+
+    @Test
+    void aLaterLeaderFindsTheResultAndFencesTheEarlierOne() {
+        assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "a"), JdbcStepsTest::book));
+        assertEquals(new SqlSteps.Committed(ONE), node(database).run(step(2, "a"), JdbcStepsTest::book));
+        assertEquals(new SqlSteps.Fenced(), steps.run(step(1, "b"), JdbcStepsTest::book));
+        assertEquals(1, rows("ledger"));
+    }
+
+    @Test
+    void aFailureLeavesNothingAndTheMethodCannotCommit() {
+        AtomicReference<Connection> kept = new AtomicReference<>();
+        SqlSteps.Result result = steps.run(step(1, "a"), connection -> {
+            kept.set(connection);
+            book(connection);
+            connection.close();
+            connection.commit();
+            return ONE;
+        });
+        assertTrue(assertInstanceOf(SqlSteps.Failed.class, result)
+                .cause()
+                .getMessage()
+                .contains("commit is not allowed"));
+        assertThrows(SQLException.class, () -> book(kept.get()));
+        assertEquals(List.of(0, 0), List.of(rows("ledger"), rows("muster_effect")));
+    }
+
+    @Test
+    void aSerializationFailureIsNoAttemptAndATimeoutIsOne() {
+        assertInstanceOf(SqlSteps.Stalled.class, steps.run(step(1, "a"), connection -> {
+            throw new IllegalStateException(new SQLException("conflict", "40001"));
+        }));
+        SqlSteps.Result late = steps.run(new SqlSteps.Step("shard", 1, "a", Duration.ofSeconds(1)), connection -> {
+            book(connection);
+            return new CompletableFuture<Bytes>().get();
+        });
+        assertInstanceOf(
+                TimeoutException.class,
+                assertInstanceOf(SqlSteps.Failed.class, late).cause());
+        assertFalse(Thread.interrupted());
+        assertEquals(0, rows("ledger"));
+    }
+
+    @Test
+    void aLostAnswerToTheCommitRepeatsNoSql() {
+        DataSource lossy = proxy(DataSource.class, (source, get, none) -> {
+            Connection real = database.getConnection();
+            return proxy(Connection.class, (connection, method, arguments) -> {
+                Object result = method.invoke(real, arguments);
+                if (method.getName().equals("commit") && rows("ledger") > 0) {
+                    throw new SQLException("connection reset", "08006");
+                }
+                return result;
+            });
+        });
+        steps.run(step(1, "tables"), connection -> ONE);
+        assertInstanceOf(SqlSteps.Stalled.class, node(lossy).run(step(1, "a"), JdbcStepsTest::book));
+        assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, "a"), JdbcStepsTest::book));
+        assertEquals(1, rows("ledger"));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(JdbcStepsTest.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @Test
+    void theSweepDeletesOnlyOldRowsThatAreNotOpen() throws InterruptedException {
+        List.of("e/done", "e/open", "w/other").forEach(key -> steps.run(step(1, key), JdbcStepsTest::book));
+        clockOffset = Duration.ofDays(8);
+        steps.run(step(1, "e/young"), JdbcStepsTest::book);
+        steps.sweep("shard", "e/", "e/open"::equals);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        assertEquals(List.of(3, 0), List.of(rows("muster_effect"), rows("muster_effect where step = 'test/e/done'")));
+    }
+}

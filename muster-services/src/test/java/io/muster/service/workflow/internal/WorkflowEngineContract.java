@@ -1,0 +1,433 @@
+package io.muster.service.workflow.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.ChildFailedException;
+import io.muster.service.workflow.Task;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowFailedException;
+import io.muster.service.workflow.WorkflowFailure;
+import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowRegistry;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.Workflows;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/** What every workflow engine must do. A subclass provides the engine; no test knows how it stores or runs code. */
+public abstract class WorkflowEngineContract {
+    protected static final Duration LIMIT = Duration.ofSeconds(60);
+    protected static final Duration SECOND = Duration.ofSeconds(1);
+
+    /** The effects of all activities, in order. */
+    protected final List<String> effects = new CopyOnWriteArrayList<>();
+    /** The step key of each effect. */
+    protected final List<String> keys = new CopyOnWriteArrayList<>();
+    /** The workflow code by input; a test replaces an entry to deploy other code. */
+    protected final Map<String, Script> scripts = new ConcurrentHashMap<>();
+
+    protected final List<WorkflowRegistry> registries = new CopyOnWriteArrayList<>();
+
+    /** Starts the engine, and calls {@link #register} on each of its nodes. */
+    protected abstract Workflows open();
+
+    /** Lets some time pass. */
+    protected abstract void pass(Duration time);
+
+    public interface Script {
+        String run(WorkflowContext wf, Work work) throws Exception;
+    }
+
+    public interface Work {
+        String a(String effect);
+
+        String b(String effect);
+
+        int flaky(int failures);
+
+        void refuse();
+
+        void refuseThenFail(int failures);
+
+        void slow(String effect, long millis) throws InterruptedException;
+
+        int size(byte[] data);
+    }
+
+    public sealed interface Decision {}
+
+    public record Approve(String by) implements Decision {}
+
+    public record Scripted(Map<String, Script> scripts, Work work) implements WorkflowCode<String, String> {
+        @Override
+        public String run(String script, WorkflowContext wf) throws Exception {
+            return scripts.get(script).run(wf, work);
+        }
+    }
+
+    private final class Worker implements Work {
+        private final ActivityContext context;
+        private final Host host;
+
+        Worker(ActivityContext context, Host host) {
+            this.host = host;
+            this.context = context;
+        }
+
+        @Override
+        public String a(String effect) {
+            effects.add(effect);
+            keys.add(context.key());
+            return effect;
+        }
+
+        @Override
+        public String b(String effect) {
+            return a(effect);
+        }
+
+        @Override
+        public int flaky(int failures) {
+            a("try" + context.attempt());
+            if (context.attempt() <= failures) {
+                throw new IllegalStateException("not yet");
+            }
+            return context.attempt();
+        }
+
+        @Override
+        public void refuseThenFail(int failures) {
+            if (context.attempt() == 1) {
+                refuse();
+            }
+            flaky(failures + 1);
+        }
+
+        @Override
+        public void refuse() {
+            a("refuse");
+            throw new WorkflowFailure("no");
+        }
+
+        @Override
+        public void slow(String effect, long millis) throws InterruptedException {
+            host.sleep(Duration.ofMillis(millis));
+            a(effect);
+        }
+
+        @Override
+        public int size(byte[] data) {
+            return data.length;
+        }
+    }
+
+    protected final void register(WorkflowRegistry registry, int version, Host host) {
+        registries.add(registry);
+        Work work =
+                registry.activities(Work.class, new Worker(registry.activityContext(), host), name -> switch (name) {
+                    case "flaky", "refuse", "refuseThenFail" -> ActivityOptions.DEFAULT.withRetries(2);
+                    case "slow" -> ActivityOptions.DEFAULT.withTimeout(Duration.ofSeconds(4));
+                    default -> ActivityOptions.DEFAULT;
+                });
+        registry.register(
+                Scripted.class,
+                WorkflowOptions.named("script").withVersion(version),
+                () -> new Scripted(scripts, work));
+    }
+
+    protected Workflows workflows;
+
+    protected final WorkflowHandle<String> start(String key, Script script) {
+        if (workflows == null) {
+            workflows = open();
+        }
+        scripts.put(key, script);
+        return workflows.start(Scripted.class, key, key);
+    }
+
+    protected final WorkflowInfo reach(WorkflowExecution run, WorkflowState state) {
+        for (int i = 0; i < 600 && run.describe().state() != state; i++) {
+            pass(Duration.ofMillis(100));
+        }
+        WorkflowInfo info = run.describe();
+        assertEquals(state, info.state(), info::toString);
+        return info;
+    }
+
+    private static String code(org.junit.jupiter.api.function.Executable call) {
+        return assertThrows(ServiceException.class, call).code();
+    }
+
+    @Test
+    void aReplayRepeatsNoStepAndSeesTheSameValues() throws Exception {
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        var run = start("k", (wf, work) -> {
+            String first = work.a("1");
+            Instant before = wf.now();
+            seen.add(before + "/" + wf.random().nextLong() + "/" + wf.runId());
+            wf.status("sleeping");
+            try {
+                wf.sleep(Duration.ofSeconds(3));
+            } finally {
+                work.b("finally");
+            }
+            return first + wf.key() + !wf.now().isBefore(before.plusSeconds(3));
+        });
+        assertEquals("sleeping", reach(run, WorkflowState.WAITING).status());
+        assertEquals(Optional.empty(), run.poll());
+        assertEquals("1ktrue", run.join(LIMIT));
+        assertEquals(List.of("1", "finally"), effects);
+        assertEquals(1, seen.size());
+        assertEquals(
+                List.of("ACTIVITY Work.a OK", "TIMER  OK", "ACTIVITY Work.b OK"),
+                run.history().stream()
+                        .map(step -> step.kind() + " " + step.name() + " " + step.outcome())
+                        .toList());
+        assertEquals(run.runId(), workflows.start(Scripted.class, "k", "k").runId());
+        assertEquals("MUSTER-0881", code(() -> workflows.start(Scripted.class, "k", "other")));
+        assertEquals("MUSTER-0882", code(run::cancel));
+        assertEquals("MUSTER-0880", code(workflows.execution("script", "absent")::describe));
+        assertEquals("MUSTER-0884", code(() -> workflows.start(Scripted.class, "large", "x".repeat(300_000))));
+        assertEquals(
+                workflows.start(Scripted.class, "k").runId(),
+                workflows.start(Scripted.class, "k").runId());
+    }
+
+    @Test
+    void retriesKeepTheirKeyAndAFailureCompensatesInReverse() throws Exception {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("undo1"));
+            Instant before = wf.now();
+            work.flaky(2);
+            work.a("waited " + Duration.between(before, wf.now()).toSeconds());
+            wf.compensate(() -> work.a("undo2"));
+            try {
+                work.slow("never", 30_000);
+            } catch (ActivityFailedException e) {
+                work.a(e.failureType());
+            }
+            wf.start(() -> work.slow("started", 500));
+            work.refuse();
+            return "unreachable";
+        });
+        assertEquals(
+                WorkflowState.FAILED,
+                assertThrows(WorkflowFailedException.class, () -> run.join(LIMIT))
+                        .state());
+        assertEquals(
+                "try1 try2 try3 waited 3 java.util.concurrent.TimeoutException refuse started undo2 undo1",
+                String.join(" ", effects));
+        assertEquals(1, Set.copyOf(keys.subList(0, 3)).size());
+        assertEquals(7, Set.copyOf(keys).size());
+    }
+
+    @Test
+    void signalsAreBufferedInOrderAndSentOnceForAKey() throws Exception {
+        var run = start("k", (wf, work) -> {
+            Decision decision = wf.receive("go", Decision.class);
+            return decision
+                    + wf.receive("s", String.class)
+                    + wf.receive("s", String.class)
+                    + wf.receive("s", String.class, SECOND).orElse("-");
+        });
+        run.signal("s", "a", "key");
+        run.signal("s", "a", "key");
+        run.signal("s", "b");
+        run.signal("go", new Approve("ann"));
+        assertEquals("Approve[by=ann]ab-", run.join(LIMIT));
+        assertEquals("MUSTER-0882", code(() -> run.signal("s", "late")));
+    }
+
+    @Test
+    void tasksAndChildrenRunInParallel() throws Exception {
+        scripts.put("child", (wf, work) -> work.a("child"));
+        scripts.put("failing", (wf, work) -> {
+            throw new IOException("broken");
+        });
+        var run = start("k", (wf, work) -> {
+            Task<Void> slow = wf.start(() -> work.slow("slow", 3000));
+            Task<Void> timer = wf.timer(SECOND);
+            boolean timerWon = wf.any(slow, timer).equals(timer);
+            Task<Integer> flaky = wf.start(() -> work.flaky(1));
+            String child = wf.child(Scripted.class, "child").join();
+            wf.sleep(Duration.ofSeconds(4));
+            try {
+                return wf.child(Scripted.class, "failing").join();
+            } catch (ChildFailedException e) {
+                return timerWon + " " + flaky.join() + " " + child + " " + e.state();
+            }
+        });
+        assertEquals("true 2 child FAILED", run.join(LIMIT));
+        assertEquals(
+                List.of("child", "slow", "try1", "try2"),
+                effects.stream().sorted().toList());
+    }
+
+    @Test
+    void aCancellationEndsWaitsAndBackOffsAndReachesChildren() {
+        scripts.put("child", (wf, work) -> {
+            wf.compensate(() -> work.a("child undone"));
+            return wf.receive("never", String.class);
+        });
+        var parent =
+                start("parent", (wf, work) -> wf.child(Scripted.class, "child").join());
+        reach(parent, WorkflowState.WAITING);
+        pass(SECOND);
+        parent.cancel();
+        reach(parent, WorkflowState.CANCELLED);
+        pass(SECOND);
+        var retrying = start("retrying", (wf, work) -> {
+            wf.compensate(() -> work.a("undo " + work.flaky(1)));
+            return "" + work.flaky(9);
+        });
+        reach(retrying, WorkflowState.WAITING);
+        retrying.cancel();
+        reach(retrying, WorkflowState.CANCELLED);
+        assertEquals(List.of("child undone", "try1", "try1", "try2", "undo 2"), effects);
+    }
+
+    @Test
+    void terminationRunsNoCode() {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("undo"));
+            work.slow("interrupted", 3000);
+            return "";
+        });
+        pass(SECOND);
+        run.terminate("by the operator");
+        pass(Duration.ofSeconds(3));
+        assertEquals("by the operator", reach(run, WorkflowState.TERMINATED).failure());
+        assertEquals(List.of(), effects);
+    }
+
+    @Test
+    void aBugParksUntilItIsFixed() throws Exception {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("undo"));
+            work.a("1");
+            throw new IllegalStateException("bug");
+        });
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("bug"));
+        scripts.put("k", (wf, work) -> work.a("1") + work.b("2"));
+        run.resume();
+        assertEquals("12", run.join(LIMIT));
+        assertEquals(List.of("1", "2"), effects);
+
+        var service =
+                start("service", (wf, work) -> workflows.list(WorkflowQuery.ALL).cursor());
+        assertTrue(reach(service, WorkflowState.PARKED).failure().contains("MUSTER-0886"));
+        var large = start("large", (wf, work) -> "" + work.size(new byte[300_000]));
+        assertTrue(reach(large, WorkflowState.PARKED).failure().contains("MUSTER-0884"));
+        var two = start(
+                "two", (wf, work) -> wf.start(() -> work.a("x") + work.a("y")).join());
+        assertTrue(reach(two, WorkflowState.PARKED).failure().contains("called 2 activities"));
+    }
+
+    @Test
+    void aFailedCompensationParksAndIsTriedAgain() {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("last"));
+            wf.compensate(() -> work.flaky(4));
+            throw new WorkflowFailure("expected");
+        });
+        reach(run, WorkflowState.PARKED);
+        run.resume();
+        assertEquals("expected", reach(run, WorkflowState.FAILED).failure());
+        assertEquals(List.of("try1", "try2", "try3", "try4", "try5", "last"), effects);
+    }
+
+    @Test
+    void aCompensationThatIsNotJoinedParksAndIsResumedWithAllItsRetries() {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("last"));
+            wf.compensate(() -> wf.start(() -> work.refuseThenFail(2)));
+            throw new WorkflowFailure("expected");
+        });
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("Work.refuseThenFail"));
+        assertEquals(List.of("refuse"), effects);
+        run.resume();
+        reach(run, WorkflowState.FAILED);
+        assertEquals(List.of("refuse", "try2", "try3", "try4", "last"), effects);
+    }
+
+    public record Late() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            return input;
+        }
+    }
+
+    @Test
+    void aParentWaitsForTheRegistrationOfItsChild() throws Exception {
+        var run = start("k", (wf, work) -> wf.child(Late.class, work.a("late")).join());
+        for (int i = 0; i < 600 && !run.describe().waitingFor().contains(Late.class.getName()); i++) {
+            pass(Duration.ofMillis(100));
+        }
+        assertTrue(run.describe().waitingFor().startsWith("the registration of"));
+        assertEquals(WorkflowState.RUNNING, run.describe().state());
+        registries.forEach(registry -> registry.register(Late.class, WorkflowOptions.named("late"), Late::new));
+        assertEquals("late", run.join(LIMIT));
+        assertEquals(List.of("late"), effects);
+    }
+
+    @Test
+    void continuingAsNewKeepsTheKeyAndUnreadSignals() throws Exception {
+        scripts.put("next", (wf, work) -> work.a(wf.key() + wf.receive("s", String.class)));
+        var run = start("k", (wf, work) -> {
+            work.a(wf.receive("go", String.class));
+            return wf.continueAsNew("next");
+        });
+        run.signal("s", "2");
+        run.signal("go", "1");
+        assertEquals("k2", run.join(LIMIT));
+        assertEquals(2, Set.copyOf(keys).size());
+        assertEquals(2, run.history().size());
+    }
+
+    @Test
+    void listsAreFilteredAndPaged() throws Exception {
+        for (String key : List.of("b3", "a1", "b1", "c1", "b2", "b4", "b5")) {
+            start(key, (wf, work) -> key.equals("b2") ? "" : wf.receive("never", String.class));
+        }
+        pass(SECOND);
+        WorkflowQuery query = WorkflowQuery.ALL.withKeyPrefix("b").withLimit(2);
+        assertEquals(List.of("b1", "b2", "b3", "b4", "b5"), all(query));
+        assertEquals(
+                List.of("b1", "b3", "b4", "b5"), all(query.withType("script").withState(WorkflowState.WAITING)));
+        assertEquals(List.of(), all(query.withType("other")));
+        assertThrows(IllegalArgumentException.class, () -> workflows.list(query.withCursor("?")));
+    }
+
+    private List<String> all(WorkflowQuery query) {
+        List<String> found = new ArrayList<>();
+        String cursor = "";
+        do {
+            WorkflowPage page = workflows.list(query.withCursor(cursor));
+            page.executions().forEach(info -> found.add(info.key()));
+            cursor = page.cursor();
+        } while (!cursor.isEmpty());
+        return found;
+    }
+}
