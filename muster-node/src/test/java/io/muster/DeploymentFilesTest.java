@@ -76,6 +76,7 @@ class DeploymentFilesTest {
 
     @Test
     @Tag("deep")
+    @Tag("external")
     void promtoolAcceptsTheRulesAndTheQueries(@TempDir Path temp) throws Exception {
         Optional<Path> promtool = Stream.of(
                         System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))

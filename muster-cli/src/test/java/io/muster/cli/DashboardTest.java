@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard in Chromium. It leaves screenshots in {@code target}; -Dmuster.dashboard.load=60 fills the charts. */
 @Tag("deep")
+@Tag("external")
 class DashboardTest {
     private static final String KEY = "<script>window.planted=1</script><img src=x>";
 

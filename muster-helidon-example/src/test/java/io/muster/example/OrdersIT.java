@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Orders on three processes, with PostgreSQL under one fault after another, and without a database. */
 @Tag("deep")
+@Tag("external")
 class OrdersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int SLEEP_MS = 1000;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The unchanged jar runs its orders on Temporal, given the module and two properties. */
 @Tag("deep")
+@Tag("external")
 class TemporalOrdersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Path JAR =

@@ -51,6 +51,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** The contract on a real Temporal server, and the move between the engines. Each test has its own namespace. */
 @Tag("deep")
+@Tag("external")
 @Execution(ExecutionMode.CONCURRENT)
 class TemporalEngineTest extends WorkflowEngineContract {
     private static final AtomicInteger NAMESPACES = new AtomicInteger();

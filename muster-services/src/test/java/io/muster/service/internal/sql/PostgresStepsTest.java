@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("deep")
+@Tag("external")
 class PostgresStepsTest extends JdbcStepsTest {
     private static PostgresServer server;
 

@@ -38,6 +38,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Simulated nodes on a real PostgreSQL, with a fault at each call that an SQL step makes on its connection. */
 @Tag("deep")
+@Tag("external")
 class SqlWorkflowTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
