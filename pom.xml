@@ -19,6 +19,7 @@
   </licenses>
 
   <modules>
+    <module>lint.xml</module>
     <module>muster-core</module>
     <module>muster-node</module>
     <module>muster-testing</module>
@@ -41,8 +42,12 @@
     <!-- Fixed, so that the same sources and the same JDKs give the same jars, byte by byte. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <javac.lint>all,-processing</javac.lint>
+    <!-- The default tests end before the optimizing compiler pays off; the profile deep enables it. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Heap and flags of the JVM that runs the tests of one module. -->
-    <test.jvm.args>-Xmx1g -Djava.awt.headless=true</test.jvm.args>
+    <test.jvm.args>-Xmx1g ${test.jit} -Djava.awt.headless=true</test.jvm.args>
+    <!-- The profile coverage sets it. -->
+    <coverage.agent/>
     <!-- Number of test JVMs; two where tests mostly wait or use a single core. -->
     <test.jvms>1</test.jvms>
     <!-- The profile deep includes the tests with this tag and runs seed loops at full length. -->
@@ -53,6 +58,7 @@
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <checkstyle.phase>validate</checkstyle.phase>
     <spotless.phase>verify</spotless.phase>
     <maven.deploy.skip>false</maven.deploy.skip>
 
@@ -102,6 +108,7 @@
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
+    <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
     <jar-plugin.version>3.5.0</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <resources-plugin.version>3.4.0</resources-plugin.version>
@@ -233,6 +240,12 @@
             <quiet>true</quiet>
           </configuration>
         </plugin>
+        <!-- Only lint.xml gives it files. It is declared here so that "mvn spotless:apply" finds it in every module. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${spotless-plugin.version}</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
@@ -253,7 +266,7 @@
           <configuration>
             <forkCount>${test.jvms}</forkCount>
             <!-- Each test JVM derives its port range from its number. -->
-            <argLine>${test.jvm.args} -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm.args} -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
@@ -289,13 +302,13 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
           <configuration>
-            <!-- Forked: the toolchain's javac, with the exports that Error Prone needs. -->
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- javac runs for seconds, too briefly for the optimising compiler to pay off. -->
+              <!-- The -J options apply if Maven is older than JDK 21 and forks javac. They repeat .mvn/jvm.config. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms512m</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -434,49 +447,57 @@
           </execution>
         </executions>
       </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>${checkstyle-plugin.version}</version>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle/checkstyle.xml</configLocation>
-          <propertyExpansion>cfg=${maven.multiModuleProjectDirectory}/config/checkstyle</propertyExpansion>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <violationSeverity>warning</violationSeverity>
-          <consoleOutput>true</consoleOutput>
-        </configuration>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>${checkstyle.version}</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>style-and-directions</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- All tests: thousands of seeds, mutants, exhaustive search, races and fault runs on real processes. -->
+    <!-- All tests: thousands of seeds, mutants, races and faults on real processes. .ci/deep runs them in shards. -->
     <profile>
       <id>deep</id>
-      <modules>
-        <module>muster-bench</module>
-      </modules>
       <properties>
+        <!-- A JVM and a time limit in seconds for each class, so that a leak or a hang affects no other class. -->
+        <reuseForks>false</reuseForks>
+        <surefire.timeout>1200</surefire.timeout>
+        <failsafe.timeout>1200</failsafe.timeout>
         <test.excluded.tags/>
+        <test.jit/>
         <muster.deep>true</muster.deep>
       </properties>
+    </profile>
+    <!-- Records what the tests execute. All modules share one file, because higher modules test the lower ones too. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco-plugin.version}</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+              <dataFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</dataFile>
+            </configuration>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>io.muster.*</includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The same application on Helidon, Quarkus, Open Liberty, WildFly, Payara Micro and Weld SE. -->
     <profile>
@@ -491,6 +512,7 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
+        <checkstyle.phase>none</checkstyle.phase>
         <spotless.phase>none</spotless.phase>
       </properties>
       <build>
@@ -527,15 +549,6 @@
           </plugins>
         </pluginManagement>
         <plugins>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>style-and-directions</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
@@ -621,38 +634,6 @@
         <test.excluded.tags/>
         <test.output.to.file>false</test.output.to.file>
       </properties>
-    </profile>
-    <!-- The formatter parses with the JVM that runs Maven, so it needs that one to be new; .ci/run always does. -->
-    <profile>
-      <id>formatter</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>${spotless-plugin.version}</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <id>formatted</id>
-                <phase>${spotless.phase}</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.muster</module.name>
-    <test.jvms>2</test.jvms>
+    <test.jvms>4</test.jvms>
   </properties>
 
   <dependencies>

@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.muster.service</module.name>
+    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>

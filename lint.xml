@@ -1,0 +1,102 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.muster</groupId>
+    <artifactId>muster-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>pom.xml</relativePath>
+  </parent>
+
+  <!--
+    No module depends on this one, so Maven runs it beside the compilers. The file is in the root directory because
+    the formatter reads only below its POM.
+  -->
+  <artifactId>muster-lint</artifactId>
+  <packaging>pom</packaging>
+  <name>Muster Lint</name>
+  <description>Checks the style and the formatting of all modules</description>
+
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <build>
+    <directory>${project.basedir}/target/lint</directory>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <version>${checkstyle-plugin.version}</version>
+        <configuration>
+          <configLocation>${project.basedir}/config/checkstyle/checkstyle.xml</configLocation>
+          <propertyExpansion>cfg=${project.basedir}/config/checkstyle</propertyExpansion>
+          <sourceDirectories>${project.basedir}</sourceDirectories>
+          <includes>muster-*/src/main/java/**/*.java,muster-*/src/test/java/**/*.java,muster-runtimes/*/src/*/java/**/*.java,muster-runtimes/application/java/**/*.java</includes>
+          <violationSeverity>warning</violationSeverity>
+          <consoleOutput>true</consoleOutput>
+        </configuration>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>${checkstyle.version}</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>style-and-directions</id>
+            <phase>${checkstyle.phase}</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The formatter parses with the JVM that runs Maven, so it needs that one to be new; .ci/run always does. -->
+    <profile>
+      <id>formatter</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <configuration>
+              <java>
+                <includes>
+                  <include>muster-*/src/main/java/**/*.java</include>
+                  <include>muster-*/src/test/java/**/*.java</include>
+                  <include>muster-runtimes/*/src/*/java/**/*.java</include>
+                  <include>muster-runtimes/application/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>${palantir-java-format.version}</version>
+                </palantirJavaFormat>
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <id>formatted</id>
+                <phase>${spotless.phase}</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
