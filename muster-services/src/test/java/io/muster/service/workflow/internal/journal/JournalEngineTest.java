@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -139,6 +140,25 @@ class JournalEngineTest extends WorkflowEngineContract {
             assertEquals("done", handle(key).join(LIMIT));
         }
         assertEquals(2 * all.size(), effects.size());
+    }
+
+    @Test
+    void anUnfinishedActivityDoesNotStartAgainBeforeTheStepsAfterItHaveMatched() {
+        start("k", (wf, work) -> {
+            wf.start(() -> work.slow("old", 600_000));
+            return wf.receive("go", String.class);
+        });
+        pass(SECOND);
+        assertEquals(1, handle("k").history().size());
+        scripts.put("k", (wf, work) -> {
+            wf.start(() -> work.a("new"));
+            wf.sleep(SECOND);
+            return "done";
+        });
+        restartAll();
+
+        reach(handle("k"), WorkflowState.PARKED);
+        assertFalse(effects.contains("new"), effects::toString);
     }
 
     @Test

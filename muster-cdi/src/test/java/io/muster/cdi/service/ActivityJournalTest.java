@@ -1,0 +1,55 @@
+package io.muster.cdi.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.cdi.Activity;
+import io.muster.cdi.Workflow;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.Workflows;
+import io.muster.testing.MusterTest;
+import io.muster.testing.Sim;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@MusterTest(
+        nodes = 1,
+        beans = {ActivityJournalTest.Shipment.class, ActivityJournalTest.Labels.class},
+        config = "muster.shards=1")
+class ActivityJournalTest {
+    @ApplicationScoped
+    static class Labels {
+        private int printed;
+
+        @Activity
+        int print() {
+            return ++printed;
+        }
+    }
+
+    @Workflow
+    static class Shipment implements WorkflowCode<Void, Integer> {
+        @Inject
+        Labels labels;
+
+        @Override
+        public Integer run(Void none, WorkflowContext wf) {
+            int label = labels.print();
+            // A wait of this length unwinds the code, so that it is replayed afterwards.
+            wf.sleep(Duration.ofSeconds(5));
+            return label;
+        }
+    }
+
+    @Test
+    void aReplayTakesTheResultOfAnActivityBeanFromTheJournal(Sim sim) throws Exception {
+        Workflows workflows = sim.bean("n1", Workflows.class);
+        workflows.start(Shipment.class, "s", null);
+        sim.advance(Duration.ofSeconds(10));
+
+        assertEquals(1, workflows.handle(Shipment.class, "s").join(Duration.ofSeconds(10)));
+        assertEquals(2, sim.bean("n1", Labels.class).print(), "the workflow has printed one label");
+    }
+}

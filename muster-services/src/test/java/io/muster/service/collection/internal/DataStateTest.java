@@ -1,0 +1,55 @@
+package io.muster.service.collection.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.service.LogEntry;
+import io.muster.service.internal.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DataStateTest {
+    private static final String NAME = "sessions";
+    private static final String TYPE = "map";
+    private static final Bytes KEY = Bytes.of(new byte[] {1});
+    private static final Bytes VALUE = Bytes.of(new byte[] {2});
+
+    private final DataState state = new DataState();
+
+    private void update(@Nullable Bytes value, long ttlMillis) {
+        state.apply(
+                new DataCommand.Update(NAME, TYPE, KEY, DataCommand.Condition.ALWAYS, Bytes.EMPTY, value, ttlMillis),
+                LogEntry.at(0));
+    }
+
+    private boolean presentAt(long millis) {
+        state.apply(new DataCommand.Tick(), LogEntry.at(millis));
+        return state.table().find(NAME, KEY) != null;
+    }
+
+    @Test
+    void anEntryThatIsPutAgainWithoutATimeToLiveDoesNotExpire() {
+        update(VALUE, 1000);
+        update(VALUE, 0);
+        assertTrue(presentAt(1000));
+    }
+
+    @Test
+    void anUpdateThatKeepsTheTimeToLiveExpiresAtTheFirstDeadline() {
+        update(VALUE, 1000);
+        update(VALUE, DataCommand.KEEP_TTL);
+        assertTrue(presentAt(999));
+        assertFalse(presentAt(1000));
+    }
+
+    @Test
+    void aNewEntryDoesNotInheritTheTimeToLiveOfARemovedOne() {
+        update(VALUE, 1000);
+        update(null, 0);
+        assertEquals(0, state.tables().rows());
+
+        update(VALUE, DataCommand.KEEP_TTL);
+        assertTrue(presentAt(1000));
+    }
+}

@@ -1,0 +1,28 @@
+package io.muster.service.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TimersTest {
+    private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+
+    private final Timers<String> timers = new Tables().timers("timers", String.class);
+
+    @Test
+    void aTimerFiresOnceAtItsExactTime() {
+        timers.set("a", NOON);
+        assertEquals(List.of(), timers.takeDue(NOON.minusMillis(1), 10));
+        assertEquals(List.of("a"), timers.takeDue(NOON, 10));
+        assertEquals(List.of(), timers.takeDue(NOON.plusSeconds(1), 10));
+    }
+
+    @Test
+    void aTimerBetweenTwoMillisecondsFiresAtTheLaterOne() {
+        timers.set("a", NOON.plusNanos(1));
+        assertEquals(List.of(), timers.takeDue(NOON, 10));
+        assertEquals(List.of("a"), timers.takeDue(NOON.plusMillis(1), 10));
+    }
+}

@@ -1,0 +1,100 @@
+package io.muster.service.sharding.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.service.LogEntry;
+import io.muster.service.sharding.internal.ShardsTest.Command;
+import io.muster.service.sharding.internal.ShardsTest.Notes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ShardStateTest {
+    private static final ShardPart<Notes, Command, Long> PART =
+            ShardPart.of("notes", Command.class, Long.class, Notes::new);
+    private static final ShardId SOURCE = new ShardId("default", 0);
+    private static final ShardId TARGET = new ShardId("default", 1);
+    private static final LogEntry ENTRY = LogEntry.at(0);
+    private static final LogEntry SECOND_TERM = new LogEntry(2, ENTRY.time());
+
+    private final ShardState source = new ShardState(SOURCE, List.of(PART));
+    private final ShardState target = new ShardState(TARGET, List.of(PART));
+
+    private static ShardCommand run(long token, Command command) {
+        return new ShardCommand.Run(PART.name(), token, PART.encode(command));
+    }
+
+    private void post(long... values) {
+        for (long value : values) {
+            source.apply(run(0, new Command.Forward(TARGET, value)), ENTRY);
+        }
+    }
+
+    private ShardReply relayAfter(long number) {
+        return target.apply(source.outbox().batch(SOURCE, TARGET, number), ENTRY);
+    }
+
+    private List<Long> received() {
+        return target.logic(PART).all();
+    }
+
+    @Test
+    void aCommandWithTheTokenOfAFormerLeaderIsRefused() {
+        target.apply(new ShardCommand.Begin(1, 2, 0), ENTRY);
+        long former = target.token();
+        target.apply(new ShardCommand.Begin(2, 2, 0), SECOND_TERM);
+
+        assertEquals(new ShardReply.Stale(), target.apply(run(former, new Command.Add(1)), SECOND_TERM));
+        target.apply(run(target.token(), new Command.Add(2)), SECOND_TERM);
+        assertEquals(List.of(2L), received());
+    }
+
+    @Test
+    void aFormerLeaderCannotDrawATokenThroughItsSuccessor() {
+        target.apply(new ShardCommand.Begin(2, 2, 0), SECOND_TERM);
+        long token = target.token();
+
+        assertEquals(new ShardReply.Stale(), target.apply(new ShardCommand.Begin(1, 2, 0), SECOND_TERM));
+        assertEquals(token, target.token());
+    }
+
+    @Test
+    void aBatchThatOverlapsAnEarlierOneDeliversOnlyItsNewLetters() {
+        post(10, 20);
+        relayAfter(0);
+        post(30);
+
+        assertEquals(new ShardReply.Done(3), relayAfter(0));
+        assertEquals(List.of(10L, 20L, 30L), received());
+    }
+
+    @Test
+    void aBatchThatOvertakesAnEarlierLetterIsNotDelivered() {
+        post(10, 20);
+        assertEquals(new ShardReply.Done(0), relayAfter(1));
+        assertEquals(List.of(), received());
+    }
+
+    @Test
+    void theSourceKeepsTheLettersAfterTheLastOneReceived() {
+        post(10);
+        relayAfter(0);
+        post(20);
+        source.apply(new ShardCommand.Relayed(TARGET, 1), ENTRY);
+        assertEquals(1, source.outbox().size());
+
+        relayAfter(0);
+        assertEquals(List.of(10L, 20L), received());
+    }
+
+    @Test
+    void aHeldShardTakesNoLetterUntilItIsReleased() {
+        post(10);
+        target.apply(new ShardCommand.Hold("backup", 10_000), ENTRY);
+        assertEquals(new ShardReply.Stale(), relayAfter(0));
+        assertEquals(List.of(), received());
+
+        target.apply(new ShardCommand.Release("backup"), ENTRY);
+        relayAfter(0);
+        assertEquals(List.of(10L), received());
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.service.workflow.internal.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.sharding.internal.AppliedShard;
+import io.muster.service.workflow.HistoryEntry;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class JournalStateTest {
+    private static final RunKey KEY = new RunKey("order", "o1");
+    private static final Origin.Spec SPEC = new Origin.Spec(1, 60_000, Bytes.EMPTY);
+    private static final Bytes VALUE = Bytes.of(new byte[] {1});
+
+    private final AppliedShard<JournalState, JournalCommand, JournalReply> shard =
+            new AppliedShard<>(JournalState.part(new ClosedStore()));
+    private final JournalTables tables = shard.logic().tables();
+    private final JournalReply started = shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null), 0);
+
+    private Execution execution() {
+        return tables.executions.require(KEY);
+    }
+
+    private void advance(JournalCommand.Progress progress) {
+        shard.apply(new JournalCommand.Advance(execution().serial(), null, progress), 0);
+    }
+
+    private void awaitSignal(int slot, long limit) {
+        JournalCommand.Wait wait = new JournalCommand.Wait(slot, Execution.Mode.CANCELLABLE, false);
+        advance(new JournalCommand.Schedule(slot, HistoryEntry.Kind.SIGNAL, "go", Bytes.EMPTY, limit, wait));
+    }
+
+    private Slot.Phase phase(int slot) {
+        return tables.slots.require(new Slot.Key(execution().serial(), slot)).phase();
+    }
+
+    @Test
+    void aSecondStartIsARepetitionOnlyWithTheSameInput() {
+        assertEquals(started, shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null), 1));
+        assertEquals(JournalReply.CONFLICT, shard.apply(new JournalCommand.Start(KEY, SPEC, 8, null), 2));
+    }
+
+    @Test
+    void stepsAfterAContinuationHaveNewKeys() {
+        String before = execution().origin().stepKey(0);
+        advance(new JournalCommand.Continue(SPEC));
+        assertNotEquals(before, execution().origin().stepKey(0));
+    }
+
+    @Test
+    void aSignalAfterTheDeadlineIsKeptForTheNextWaitEvenIfTheTickIsLate() {
+        awaitSignal(0, 100);
+        shard.apply(new JournalCommand.Signal(KEY, "go", VALUE), 101);
+        shard.tick(102);
+
+        assertEquals(Slot.Phase.TIMED_OUT, phase(0));
+        assertEquals(1, tables.unread(KEY).size());
+    }
+
+    @Test
+    void aBufferedSignalEndsOnlyOneWait() {
+        shard.apply(new JournalCommand.Signal(KEY, "go", VALUE), 0);
+        awaitSignal(0, -1);
+        awaitSignal(1, -1);
+        assertEquals(List.of(Slot.Phase.OK, Slot.Phase.PENDING), List.of(phase(0), phase(1)));
+    }
+}
