@@ -143,7 +143,9 @@ public final class Hunt implements Function<List<String>, String> {
         LauncherFactory.create().execute(request, listener);
         TestExecutionSummary summary = listener.getSummary();
         if (summary.getTestsFoundCount() == 0) {
-            throw new IllegalStateException("no such test, see killers.txt and mutants.txt: " + tests);
+            throw new IllegalStateException(
+                    "no such test, or its class needs a library that is not on this class path; see killers.txt,"
+                            + " mutants.txt and service-mutants.txt: " + tests);
         }
         return summary.getFailures().stream().findFirst().map(Hunt::failure).orElse("");
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * A production class with something wrong.
  *
- * @param id as in the catalogue, such as MU13
+ * @param id as in the catalogue, such as MU13 or MS7
  * @param fault what is wrong, one sentence
  * @param edits where the source differs
  * @param tests unit tests that may find it
@@ -41,7 +41,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
-            if (line.matches("MU\\d+ .*")) {
+            if (line.matches("M[US]\\d+ .*")) {
                 draft = new Draft(line.substring(0, line.indexOf(' ')), line.substring(line.indexOf(' ') + 1));
                 mutants.add(draft.mutant);
             } else if (draft == null || !draft.take(line)) {

@@ -36,6 +36,11 @@ final class MutantLoader extends ClassLoader {
         this.more = more;
     }
 
+    /** Returns a loader of the unchanged classes, which shows that a test does not fail through the loading alone. */
+    static MutantLoader unchanged(ClassLoader more) {
+        return new MutantLoader(Map.of(), more);
+    }
+
     /**
      * Compiles a mutant.
      *

@@ -1,0 +1,83 @@
+package io.muster.testing.mutants;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.junit.jupiter.api.DynamicTest;
+
+/**
+ * Turns each mutant of {@code service-mutants.txt} into a test. This module cannot see the services, so {@code
+ * ServiceMutationGateTest} in {@code muster-cdi} loads this class by name and runs the tests on its own class path.
+ */
+public final class ServiceMutants implements Callable<List<DynamicTest>> {
+    private static final Path CATALOGUE = Path.of("../muster-testing/src/test/resources/service-mutants.txt");
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private final ClassLoader tests = ServiceMutants.class.getClassLoader();
+    private final Set<String> passing = new HashSet<>();
+
+    /** Called by the gate. */
+    public ServiceMutants() {}
+
+    static List<Mutant> catalogue() throws IOException {
+        return Mutant.parse(Files.readAllLines(CATALOGUE));
+    }
+
+    /** Returns a test for each mutant that {@code muster.mutant} selects, or for all. */
+    @Override
+    public List<DynamicTest> call() throws IOException {
+        List<Mutant> all = catalogue();
+        String selection = System.getProperty("muster.mutant", "");
+        List<String> known = all.stream().map(Mutant::id).toList();
+        List<String> ids = selection.isEmpty() ? known : List.of(selection.split(",", -1));
+        for (String id : ids) {
+            assertTrue(known.contains(id), "muster.mutant names '" + id + "': use the ids in " + CATALOGUE);
+        }
+        return all.stream()
+                .filter(mutant -> ids.contains(mutant.id()))
+                .map(mutant -> DynamicTest.dynamicTest(mutant.id() + " " + mutant.fault(), () -> check(mutant)))
+                .toList();
+    }
+
+    private void check(Mutant mutant) throws IOException {
+        String test = mutant.tests().getFirst();
+        MutantLoader mutated = MutantLoader.of(mutant, tests);
+        if (!passing.contains(test)) {
+            assertEquals(
+                    "",
+                    run(test, MutantLoader.unchanged(tests), "without " + mutant.id()),
+                    "the test of " + mutant.id() + " fails without the mutant, so it proves nothing");
+            passing.add(test);
+        }
+        String failure = run(test, mutated, "with " + mutant.id());
+        assertNotEquals("", failure, mutant.id() + " survives " + test + ": name or write a test that notices it");
+        System.out.println(mutant.id() + " " + mutant.fault() + " -> " + failure);
+    }
+
+    /** Returns the failure of a test, or an empty text. A run that exceeds the limit is an error, and no kill. */
+    private static String run(String test, MutantLoader loader, String variant) {
+        return assertTimeoutPreemptively(
+                LIMIT,
+                () -> {
+                    Thread.currentThread().setContextClassLoader(loader);
+                    Object hunt = loader.loadClass(Hunt.class.getName())
+                            .getConstructor()
+                            .newInstance();
+                    @SuppressWarnings("unchecked") // both loaders share the interfaces of the platform
+                    Function<List<String>, String> run = (Function<List<String>, String>) hunt;
+                    return run.apply(List.of("test " + test));
+                },
+                test + " did not end " + variant);
+    }
+}

@@ -1,0 +1,58 @@
+package io.muster.testing.mutants;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Checks {@code service-mutants.txt} against the sources in every build. It compiles and runs nothing. */
+class ServiceMutantsTest {
+    /** The number of mutants, so that none is dropped unnoticed. */
+    private static final int CATALOGUE = 62;
+
+    private static final List<String> MODULES = List.of("muster-services", "muster-cdi");
+
+    @Test
+    void mutantsAreNumberedWithoutGaps() throws IOException {
+        assertEquals(
+                IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MS" + n).toList(),
+                ServiceMutants.catalogue().stream()
+                        .map(mutant -> Integer.valueOf(mutant.id().substring(2)))
+                        .sorted()
+                        .map(n -> "MS" + n)
+                        .toList());
+    }
+
+    @Test
+    void everyMutantStillMatchesItsLines() throws IOException {
+        assertAll(ServiceMutants.catalogue().stream()
+                .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
+    }
+
+    @Test
+    void everyMutantNamesOneTestThatExists() throws IOException {
+        assertAll(ServiceMutants.catalogue().stream()
+                .map(mutant -> () -> assertTrue(
+                        mutant.tests().size() == 1 && exists(mutant.tests().getFirst()),
+                        mutant.id() + " names " + mutant.tests() + " in service-mutants.txt: name one CLASS#METHOD"
+                                + " that is declared in the tests of " + MODULES)));
+    }
+
+    private static boolean exists(String test) throws IOException {
+        String[] parts = test.split("[#(]", -1);
+        for (String module : MODULES) {
+            Path source = Path.of("..", module, "src/test/java", parts[0].replace('.', '/') + ".java");
+            if (parts.length > 1 && Files.exists(source)) {
+                return Files.readString(source).contains("void " + parts[1] + "(");
+            }
+        }
+        return false;
+    }
+}
