@@ -18,7 +18,7 @@
     <module.name>io.muster.testing</module.name>
     <test.jvms>2</test.jvms>
     <!-- simulations make much garbage and keep little: the simplest collector costs them least -->
-    <test.jvm.args>-Xms1g -Xmx3g -Xmn600m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
+    <test.jvm.args>-Xms1g -Xmx3g -Xmn600m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${test.jit} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>

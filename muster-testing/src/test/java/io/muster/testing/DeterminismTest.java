@@ -9,14 +9,16 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed, one trace: whoever repeats a failing seed sees the same failure. */
 class DeterminismTest {
     private static final long FROM = 7_000;
-    private static final int SEEDS = Depth.of(5, 50);
+    private static final int SEEDS = Depth.of(2, 50);
 
     @Test
+    @Tag("deep")
     void seedsGiveTheSameTracesInTwoJvms() throws IOException, InterruptedException {
         Process process = otherJvm();
         SortedMap<Long, Long> here = Seeds.run(FROM, SEEDS, 1).hashes();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -345,6 +346,7 @@ class ScenarioTest {
 
     /** Ten times as many calls as may wait, again and again: whoever does not fit hears it at once, and nobody else. */
     @Test
+    @Tag("deep")
     void aCrowdOfCallersCostsNeitherTheLeaderNorAnythingThatWasAcknowledged() {
         SimCluster cluster = SimCluster.start(36, THREE);
         SimNode leader = cluster.leader();

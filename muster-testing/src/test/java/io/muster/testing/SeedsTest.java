@@ -109,7 +109,7 @@ class SeedsTest {
     void everySeedKeepsAllPromises() {
         Long single = Long.getLong("muster.sim.seed");
         long from = single != null ? single : Long.getLong("muster.sim.from", 0);
-        long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(100, COUNT));
+        long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(20, COUNT));
         long started = System.nanoTime();
         Seeds seeds = Seeds.run(from, count, Math.min(2, Runtime.getRuntime().availableProcessors()));
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));

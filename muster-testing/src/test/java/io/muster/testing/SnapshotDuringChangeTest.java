@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A snapshot after each entry, and one that is installed at every step of a change of the members: the leader dies so
  * many microseconds after it was asked, and those who are left need the vote of a node whose log is long gone.
  */
+@Tag("deep")
 class SnapshotDuringChangeTest {
     private static final SimOptions FOUR = SimOptions.THREE_NODES.withNodes(4).withSnapshots(1);
     private static final long LATEST_MICROS = 8_000;

@@ -16,6 +16,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ class GeneratedHistoriesTest {
     }
 
     @Property(tries = 600, seed = "2")
+    @Tag("deep")
     @StatisticsReport(onFailureOnly = true)
     void illegalHistoriesAreRefused(@ForAll("middlingHistories") Drawn legal) {
         for (Mutation mutation : Mutation.values()) {
