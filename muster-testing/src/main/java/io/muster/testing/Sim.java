@@ -361,12 +361,12 @@ public final class Sim implements AutoCloseable {
     /** Waits until all running nodes have applied the same log, so that their states have been compared. */
     public void converge() {
         await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
-                .allMatch(group -> converged(world, world.groups().indexOf(group))));
+                .allMatch(group -> converged(world.nodes(), world.groups().indexOf(group))));
         check();
     }
 
-    static boolean converged(SimWorld world, int group) {
-        List<Status> running = world.nodes().stream()
+    static boolean converged(List<SimNode> nodes, int group) {
+        List<Status> running = nodes.stream()
                 .filter(SimNode::running)
                 .map(node -> node.view(group))
                 .map(NodeView::status)

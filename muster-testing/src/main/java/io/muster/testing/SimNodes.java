@@ -298,26 +298,34 @@ public final class SimNodes implements AutoCloseable {
 
     /**
      * Advances time until the running nodes have applied the same entries of each group, and compares their results and
-     * {@linkplain CommandHandler#digest digests}.
+     * {@linkplain CommandHandler#digest digests}. A node is left out of a group of which it holds no replica.
      *
      * @throws SimFailure if the replicas differ
      */
     public void converge() {
-        List<MusterNode> nodes =
-                ids().stream().filter(this::isRunning).map(this::node).toList();
         for (int i = 0; i < world.groups().size(); i++) {
             int group = i;
             String name = world.groups().get(group).name();
             runUntil(
                     "equal logs of group " + name + " on all running nodes; heal the network first",
                     PATIENCE,
-                    () -> Sim.converged(world, group));
-            List<ClusterStatus> all =
-                    nodes.stream().map(node -> node.status(name)).toList();
+                    () -> Sim.converged(holders(name), group));
+            List<ClusterStatus> all = holders(name).stream()
+                    .map(holder -> node(holder.name()).status(name))
+                    .toList();
             if (all.stream().map(ClusterStatus::digest).distinct().count() > 1) {
                 throw failure(new IllegalStateException("the replicas of group " + name + " differ: " + all));
             }
         }
+    }
+
+    private List<SimNode> holders(String group) {
+        return ids().stream()
+                .filter(id -> isRunning(id)
+                        && node(id).groups().contains(group)
+                        && node(id).group(group).isLocal())
+                .map(this::machine)
+                .toList();
     }
 
     /** {@return the virtual time since the start of the cluster} */

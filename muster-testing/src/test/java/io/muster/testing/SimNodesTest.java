@@ -28,6 +28,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -118,6 +119,65 @@ class SimNodesTest {
     private static long write(MusterNode node) {
         return ByteBuffer.wrap(node.group(GROUP).call(new byte[1], OPTIONS).bytes())
                 .getLong();
+    }
+
+    private static Map<String, CommandHandler> counters(String... groups) {
+        Map<String, CommandHandler> handlers = new LinkedHashMap<>();
+        List.of(groups).forEach(group -> handlers.put(group, new Counter()));
+        return handlers;
+    }
+
+    /** The logs differ in length, so a checker that watches the wrong group reports a violation. */
+    private static void writeToEach(SimNodes sim, String... groups) {
+        for (int i = 0; i < groups.length; i++) {
+            for (int write = 0; write < 15 * (i + 1); write++) {
+                sim.node("n1").group(groups[i]).call(new byte[1], OPTIONS);
+            }
+        }
+    }
+
+    private static void assertSameState(SimNodes sim, String node, String group) {
+        assertEquals(sim.node("n1").status(group).digest(), sim.node(node).status(group).digest());
+    }
+
+    @Test
+    void nodesMayDeclareTheirGroupsInDifferentOrders() {
+        try (SimNodes sim = SimNodes.builder(1)
+                .groups(id -> id.equals("n3") ? counters(GROUP, "b", "a") : counters(GROUP, "a", "b"))
+                .start()) {
+            writeToEach(sim, "a", "b");
+            sim.converge();
+            assertSameState(sim, "n3", "b");
+        }
+    }
+
+    @Test
+    void aGroupThatOneNodeLacksConvergesOnTheOthers() {
+        try (SimNodes sim = SimNodes.builder(1)
+                .groups(id -> id.equals("n3") ? counters(GROUP, "b") : counters(GROUP, "a", "b"))
+                .start()) {
+            writeToEach(sim, "a", "b");
+            sim.converge();
+            assertSameState(sim, "n2", "a");
+            assertSameState(sim, "n3", "b");
+        }
+    }
+
+    @Test
+    void aNodeThatJoinsWithoutItsShardsIsCheckedInTheOtherGroups() {
+        try (SimNodes sim = SimNodes.builder(1)
+                .nodes(4)
+                .founders(3)
+                .property("muster.placement.enabled", "true")
+                .groups(id -> counters(GROUP, "muster-shard-0", "last"))
+                .start()) {
+            writeToEach(sim, "muster-shard-0", "last");
+            sim.restart("n4");
+            sim.runFor(ofSeconds(10));
+            sim.converge();
+            assertFalse(sim.node("n4").group("muster-shard-0").isLocal());
+            assertSameState(sim, "n4", "last");
+        }
     }
 
     @Test

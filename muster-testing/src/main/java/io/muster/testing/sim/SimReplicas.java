@@ -1,15 +1,15 @@
 package io.muster.testing.sim;
 
+import io.muster.node.storage.GroupIds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** The replicas of one node, indexed by simulation group number and by production group id. */
 final class SimReplicas {
     private final SimNode node;
     private final List<SimReplica> lasting = new ArrayList<>();
-    // in the order in which production has numbered them for the first time
+    // The production id of each lasting replica.
     private int[] ids = {};
 
     SimReplicas(SimNode node) {
@@ -21,6 +21,8 @@ final class SimReplicas {
         SimReplica replica = new SimReplica(node, group);
         lasting.add(replica);
         group.join(replica);
+        List<String> names = lasting.stream().map(each -> each.group().name()).toList();
+        ids = GroupIds.of(names).values().stream().mapToInt(Integer::intValue).toArray();
     }
 
     /** Those that were joined, in that order. */
@@ -33,17 +35,13 @@ final class SimReplicas {
         return lasting.get(group);
     }
 
-    /** The one with an id of production, which first names its groups in their order, then those it has made. */
+    /** Returns the replica with an id of production. Nodes open their groups in different orders, and may lack some. */
     SimReplica withId(int id) {
         for (int i = 0; i < ids.length; i++) {
             if (ids[i] == id) {
                 return lasting.get(i);
             }
         }
-        if (ids.length == lasting.size()) {
-            return node.world().created(id).replica(node.index());
-        }
-        ids = IntStream.concat(IntStream.of(ids), IntStream.of(id)).toArray();
-        return lasting.get(ids.length - 1);
+        return node.world().created(id).replica(node.index());
     }
 }
