@@ -137,7 +137,9 @@ class SimNodesTest {
     }
 
     private static void assertSameState(SimNodes sim, String node, String group) {
-        assertEquals(sim.node("n1").status(group).digest(), sim.node(node).status(group).digest());
+        assertEquals(
+                sim.node("n1").status(group).digest(),
+                sim.node(node).status(group).digest());
     }
 
     @Test

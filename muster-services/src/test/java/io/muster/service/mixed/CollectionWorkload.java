@@ -1,0 +1,67 @@
+package io.muster.service.mixed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.service.Services;
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.collection.ReplicatedMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+/** Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. */
+final class CollectionWorkload implements Workload {
+    private final Keys keys;
+    private final Tally tally;
+    private final Map<String, Long> drawn = new TreeMap<>();
+
+    CollectionWorkload(Keys keys, Tally tally) {
+        this.keys = keys;
+        this.tally = tally;
+    }
+
+    private static ReplicatedCounter counter(Services services) {
+        return services.collections().counter("next");
+    }
+
+    private static ReplicatedMap<String, Long> map(Services services) {
+        return services.collections().map("drawn", String.class, Long.class);
+    }
+
+    @Override
+    public List<String> outcomes() {
+        return List.of("collections: number drawn");
+    }
+
+    @Override
+    public Request next(String id, SplittableRandom random) {
+        String key = keys.of(id);
+        return services -> {
+            long number =
+                    key == null ? counter(services).add(1) : counter(services).add(1, key);
+            map(services).put(id, number, Duration.ofDays(1));
+            drawn.put(id, number);
+        };
+    }
+
+    @Override
+    public void verify(Services services) {
+        assertEquals(drawn.size(), counter(services).get(), "the counter");
+        assertEquals(
+                LongStream.rangeClosed(1, drawn.size()).boxed().toList(),
+                drawn.values().stream().sorted().toList(),
+                "the replies of the counter");
+        assertEquals(drawn, new TreeMap<>(map(services)), "the map");
+        drawn.keySet().forEach(id -> tally.count("collections: number drawn"));
+    }
+
+    @Override
+    public void verifyGone(Services services) {
+        assertEquals(Map.of(), new TreeMap<>(map(services)), "entries after their time to live");
+        services.collections().delete("next");
+        services.collections().delete("drawn");
+    }
+}

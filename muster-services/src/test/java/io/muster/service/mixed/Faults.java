@@ -1,0 +1,163 @@
+package io.muster.service.mixed;
+
+import io.muster.testing.SimNodes;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The fault schedule of one seed. It injects each kind of fault in random order, and lets the faults overlap. */
+final class Faults {
+    enum Kind {
+        CRASH,
+        CRASH_ALL,
+        RESTART,
+        PAUSE,
+        PARTITION,
+        ONE_WAY_CUT,
+        WIPE,
+        JOIN,
+        DRAIN,
+        CLOCK_OFFSET
+    }
+
+    static final List<String> OUTCOMES =
+            Arrays.stream(Kind.values()).map(kind -> "fault: " + kind).toList();
+
+    /** A fault in progress. No second fault targets its node. */
+    private record Active(String node, Duration until, Runnable end) {}
+
+    private final MixedCluster cluster;
+    private final SimNodes sim;
+    private final SplittableRandom random;
+    private final Tally tally;
+    private final ArrayDeque<Kind> planned;
+    private final ArrayDeque<String> joiners;
+    private final List<Active> active = new ArrayList<>();
+    private final List<String> history = new ArrayList<>();
+    private Duration next;
+
+    Faults(MixedCluster cluster, SplittableRandom random, Tally tally) {
+        this.cluster = cluster;
+        this.sim = cluster.sim();
+        this.random = random;
+        this.tally = tally;
+        joiners = new ArrayDeque<>(
+                sim.ids().subList(cluster.shape().founders(), cluster.shape().nodes()));
+        List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+        kinds.remove(Kind.JOIN);
+        joiners.forEach(node -> kinds.add(Kind.JOIN));
+        Collections.shuffle(kinds, random);
+        planned = new ArrayDeque<>(kinds);
+        next = sim.now().plusSeconds(1);
+    }
+
+    /** Returns whether all faults have been injected and have ended. */
+    boolean over() {
+        return planned.isEmpty() && active.isEmpty();
+    }
+
+    /** Ends and starts the faults that are due. An orderly restart or a drain advances the time. */
+    void tick() {
+        for (Active fault : List.copyOf(active)) {
+            if (sim.now().compareTo(fault.until()) >= 0) {
+                active.remove(fault);
+                fault.end().run();
+            }
+        }
+        if (planned.isEmpty() || sim.now().compareTo(next) < 0) {
+            return;
+        }
+        List<String> targets = cluster.running().stream()
+                .filter(id -> active.stream().noneMatch(fault -> fault.node().equals(id)))
+                .toList();
+        if (targets.isEmpty() || !isPossible(planned.element())) {
+            return;
+        }
+        Kind kind = planned.remove();
+        String node = kind == Kind.JOIN ? joiners.remove() : target(targets);
+        Duration time = Duration.ofMillis(random.nextLong(200, 5000));
+        history.add(sim.now().toMillis() + " ms: " + kind + " " + node + " for " + time.toMillis() + " ms");
+        tally.count("fault: " + kind);
+        Runnable end = inject(kind, node, time);
+        active.add(new Active(node, sim.now().plus(time), end));
+        next = sim.now().plusMillis(random.nextLong(200, 2600));
+    }
+
+    /** Muster survives a wipe only while the other replicas have their data, and drains only members. */
+    private boolean isPossible(Kind kind) {
+        return switch (kind) {
+            case WIPE -> active.isEmpty() && cluster.ready();
+            case DRAIN -> cluster.ready();
+            default -> true;
+        };
+    }
+
+    /** Prefers leaders, because they run the work. */
+    private String target(List<String> nodes) {
+        List<String> groups = sim.node(nodes.getFirst()).groups();
+        String group = groups.get(random.nextInt(groups.size()));
+        String any = nodes.get(random.nextInt(nodes.size()));
+        return nodes.stream()
+                .filter(id -> sim.node(id).isLeader(group))
+                .findFirst()
+                .filter(leader -> random.nextInt(3) > 0)
+                .orElse(any);
+    }
+
+    /** Starts a fault, and returns the action that ends it. */
+    private Runnable inject(Kind kind, String node, Duration time) {
+        Runnable nothing = () -> {};
+        return switch (kind) {
+            case CRASH -> {
+                sim.crash(node);
+                yield () -> sim.restart(node);
+            }
+            case CRASH_ALL -> {
+                List<String> all = cluster.running();
+                all.forEach(sim::crash);
+                all.forEach(sim::restart);
+                yield nothing;
+            }
+            case RESTART, JOIN -> {
+                sim.restart(node);
+                yield nothing;
+            }
+            case PAUSE -> {
+                sim.pause(node, time);
+                yield nothing;
+            }
+            case PARTITION -> {
+                sim.partition(sim.ids().stream()
+                        .filter(id -> id.equals(node) || random.nextInt(5) == 0)
+                        .toArray(String[]::new));
+                yield sim::heal;
+            }
+            case ONE_WAY_CUT -> {
+                sim.ids().stream().filter(id -> !id.equals(node)).forEach(id -> sim.cut(id, node));
+                yield sim::heal;
+            }
+            case WIPE -> {
+                sim.crash(node);
+                sim.wipe(node);
+                yield () -> sim.restart(node);
+            }
+            case DRAIN -> {
+                cluster.drain(node);
+                yield nothing;
+            }
+            case CLOCK_OFFSET -> {
+                sim.clockOffset(node, Duration.ofMillis(random.nextLong(-10_000, 10_000)));
+                yield () -> sim.clockOffset(node, Duration.ZERO);
+            }
+        };
+    }
+
+    @Override
+    public String toString() {
+        return String.join("\n", history);
+    }
+}

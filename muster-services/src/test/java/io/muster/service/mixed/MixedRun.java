@@ -1,0 +1,154 @@
+package io.muster.service.mixed;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.muster.service.Services;
+import io.muster.testing.SimNodes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+/** One seed of the mixed run: load under faults, recovery, the oracles, and the end of all retentions. */
+final class MixedRun {
+    static final String SEEDS = "muster.mixed.seeds";
+
+    private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The longest retention is that of a schedule which no node runs: 30 days. */
+    private static final Duration RETENTIONS = Duration.ofDays(31);
+
+    private final MixedCluster cluster;
+    private final SimNodes sim;
+    private final List<Workload> workloads;
+    private final SplittableRandom random;
+    private final Tally tally;
+
+    private MixedRun(MixedCluster cluster, List<Workload> workloads, long seed, Tally tally) {
+        this.cluster = cluster;
+        this.sim = cluster.sim();
+        this.workloads = workloads;
+        this.random = new SplittableRandom(~seed);
+        this.tally = tally;
+    }
+
+    /** Returns a new instance of each workload. */
+    static List<Workload> workloads(Keys keys, Tally tally) {
+        return List.of(
+                new TransferWorkload(keys, tally),
+                new WorkflowWorkload(keys, tally),
+                new TopicWorkload(tally),
+                new ChangeStreamWorkload(keys, tally),
+                new LockWorkload(tally),
+                new ScheduleWorkload(tally),
+                new CollectionWorkload(keys, tally));
+    }
+
+    /**
+     * Runs one seed, and returns the hash of its trace.
+     *
+     * @throws AssertionError with the command that repeats the seed, and the finding as its cause
+     */
+    static long run(long seed, List<Workload> workloads, Tally tally) {
+        MixedCluster.Shape shape = MixedCluster.Shape.of(seed);
+        tally.expect(Faults.OUTCOMES);
+        tally.expect(Clients.OUTCOMES);
+        tally.expect(List.of("placement: on", "placement: off", "placement: shard moved"));
+        workloads.forEach(workload -> tally.expect(workload.outcomes()));
+        tally.count(shape.placed() ? "placement: on" : "placement: off");
+        try (MixedCluster cluster = new MixedCluster(seed, shape, workloads)) {
+            MixedRun run = new MixedRun(cluster, workloads, seed, tally);
+            Faults faults = new Faults(cluster, run.random.split(), tally);
+            try {
+                run.load(faults);
+                run.verify();
+                run.expire();
+                return cluster.sim().traceHash();
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError(
+                        "seed " + seed + " failed at " + cluster.sim().now().toMillis() + " ms; repeat it with\n"
+                                + command(seed) + "\n" + shape + "\n" + faults + "\n" + e.getMessage(),
+                        e);
+            }
+        }
+    }
+
+    static String command(long seed) {
+        return "mvn test -pl muster-services -am -Dsurefire.failIfNoSpecifiedTests=false"
+                + " '-Dtest=MixedRunTest#allServicesKeepTheirPromisesUnderFaults' -D" + SEEDS + "=" + seed;
+    }
+
+    private void load(Faults faults) {
+        sim.runUntil("the cluster to form", PATIENCE, cluster::ready);
+        sim.runFor(Duration.ofSeconds(1));
+        Clients clients = new Clients(cluster, random.split(), tally);
+        await("the end of the faults", () -> {
+            clients.submit(workloads.get(random.nextInt(workloads.size())));
+            clients.tick();
+            faults.tick();
+            return faults.over() ? List.of() : List.of("a fault waits for all nodes to be ready");
+        });
+        await("replies", () -> {
+            clients.tick();
+            return clients.unanswered();
+        });
+        sim.runUntil("all nodes to be ready", PATIENCE, cluster::ready);
+    }
+
+    private void verify() {
+        Services services = anyNode();
+        await("background work", () -> workloads.stream()
+                .filter(workload -> !workload.idle(services))
+                .map(workload -> workload.getClass().getSimpleName())
+                .toList());
+        workloads.forEach(workload -> workload.verify(services));
+        List<String> joined =
+                sim.ids().subList(cluster.shape().founders(), cluster.shape().nodes());
+        if (cluster.shape().placed()
+                && services.sharding().placement().shards().stream()
+                        .anyMatch(shard -> !Collections.disjoint(shard.replicas(), joined))) {
+            tally.count("placement: shard moved");
+        }
+        sim.converge();
+    }
+
+    private void expire() throws Exception {
+        for (Workload workload : workloads) {
+            workload.retire(anyNode());
+        }
+        // Some retentions begin when a lock is released, which happens in the background.
+        sim.runFor(Duration.ofSeconds(1));
+        await("the release of all locks", () -> anyNode().locks().list("", 10).stream()
+                .map(Object::toString)
+                .toList());
+        assertFalse(Residue.of(cluster, Instant.EPOCH).isEmpty(), "the probe sees nothing before the retentions end");
+        sim.jump(RETENTIONS);
+        Instant since = anyNode().node().host().clock().instant();
+        sim.runFor(Duration.ofSeconds(3));
+        sim.runUntil("all nodes to be ready", PATIENCE, cluster::ready);
+        workloads.forEach(workload -> workload.verifyGone(anyNode()));
+        await("the removal of expired state", () -> {
+            sim.runFor(Duration.ofSeconds(1));
+            return Residue.of(cluster, since);
+        });
+        sim.converge();
+    }
+
+    private Services anyNode() {
+        List<String> nodes = cluster.running();
+        return cluster.on(nodes.get(random.nextInt(nodes.size())));
+    }
+
+    /** Advances the time until nothing is outstanding. */
+    private void await(String what, Supplier<List<String>> outstanding) {
+        Duration end = sim.now().plus(PATIENCE);
+        for (List<String> left = outstanding.get(); !left.isEmpty(); left = outstanding.get()) {
+            if (sim.now().compareTo(end) > 0) {
+                throw new AssertionError("waited " + PATIENCE + " for " + what + ": " + left);
+            }
+            sim.runFor(TICK);
+        }
+    }
+}

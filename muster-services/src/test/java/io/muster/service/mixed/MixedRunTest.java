@@ -1,0 +1,103 @@
+package io.muster.service.mixed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs all services together on the simulator, under random faults. See {@code simulation.md}. */
+class MixedRunTest {
+    /** Fewer seeds need not produce the rare outcomes. */
+    private static final int SEEDS_FOR_ALL_OUTCOMES = 50;
+
+    private static final Logger SERVICES_LOG = Logger.getLogger("io.muster.service");
+
+    /** The faults cause many warnings, which help only when one seed is repeated. */
+    @BeforeAll
+    static void silenceTheServices() {
+        SERVICES_LOG.setLevel(seeds().length == 1 ? null : Level.OFF);
+    }
+
+    @AfterAll
+    static void restoreTheLog() {
+        SERVICES_LOG.setLevel(null);
+    }
+
+    /** Reads one seed, or a range such as {@code 1..200}. */
+    private static long[] seeds() {
+        String text = System.getProperty(MixedRun.SEEDS, Boolean.getBoolean("muster.deep") ? "1..60" : "1..2");
+        assertTrue(text.matches("\\d+(\\.\\.\\d+)?"), MixedRun.SEEDS + "=" + text + ": use a seed, or FIRST..LAST");
+        String[] ends = text.split("\\.\\.", -1);
+        long[] seeds = LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
+                .toArray();
+        assertTrue(seeds.length > 0, MixedRun.SEEDS + "=" + text + ": put the smaller seed first");
+        return seeds;
+    }
+
+    private static long run(long seed, Tally tally) {
+        return MixedRun.run(seed, MixedRun.workloads(Keys.SENT, tally), tally);
+    }
+
+    @Test
+    void allServicesKeepTheirPromisesUnderFaults() {
+        Tally tally = new Tally();
+        long[] seeds = seeds();
+        List<AssertionError> failures = new ArrayList<>();
+        for (int i = 0; i < seeds.length && failures.size() < 5; i++) {
+            try {
+                System.out.printf("mixed run: seed %d has the trace %016x%n", seeds[i], run(seeds[i], tally));
+            } catch (AssertionError e) {
+                System.out.println("mixed run: " + e.getMessage());
+                failures.add(e);
+            }
+        }
+        System.out.println("mixed run: " + tally);
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.getFirst()::addSuppressed);
+            throw failures.getFirst();
+        }
+        if (seeds.length >= SEEDS_FOR_ALL_OUTCOMES) {
+            assertEquals(List.of(), tally.missing(), "no seed has produced these");
+        } else if (System.getProperty(MixedRun.SEEDS) == null) {
+            assertEquals(
+                    List.of(),
+                    tally.missing().stream().filter(Faults.OUTCOMES::contains).toList());
+        }
+    }
+
+    @Test
+    void theOracleOfTransfersFailsWithoutIdempotencyKeys() {
+        assertFails(new TransferWorkload(Keys.OMITTED, new Tally()), "the entries of account");
+    }
+
+    @Test
+    @Tag("deep")
+    void theOtherOraclesFailWithoutIdempotencyKeys() {
+        assertFails(new WorkflowWorkload(Keys.OMITTED, new Tally()), "the result of order");
+        assertFails(new ChangeStreamWorkload(Keys.OMITTED, new Tally()), "the change stream");
+        assertFails(new CollectionWorkload(Keys.OMITTED, new Tally()), "the counter");
+    }
+
+    private static void assertFails(Workload workload, String finding) {
+        String report = assertThrows(AssertionError.class, () -> MixedRun.run(1, List.of(workload), new Tally()))
+                .getMessage();
+        assertTrue(report.contains(finding) && report.contains(MixedRun.command(1)), report);
+    }
+
+    @Test
+    @Tag("deep")
+    void aSeedRepeatsItsTrace() {
+        for (long seed : new long[] {2, 3}) {
+            assertEquals(run(seed, new Tally()), run(seed, new Tally()));
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.muster.service.mixed;
+
+import io.muster.service.Services;
+import io.muster.spi.CommandHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * The load on one service, and its oracle. An instance lives outside the nodes for one seed, so its records survive
+ * every fault. The simulator runs one thread at a time, so they need no locks.
+ */
+interface Workload {
+    /** A request of a client. It is sent again, through any node, until it has returned. */
+    interface Request {
+        void send(Services services) throws Exception;
+    }
+
+    /** Returns the events that this workload counts in the {@link Tally}, and that some seed must produce. */
+    List<String> outcomes();
+
+    /** Adds or replaces the handlers of groups, before each start of a node. */
+    default void declare(String node, Map<String, CommandHandler> groups) {}
+
+    /** Registers code, after each start of a node. */
+    default void install(Services services) {}
+
+    /** Returns the next request. Only this method may use {@code random}. */
+    Request next(String id, SplittableRandom random);
+
+    /** Returns whether the background work has ended. All requests have returned, and all faults have ended. */
+    default boolean idle(Services services) {
+        return true;
+    }
+
+    /** Compares the state of the cluster with the records of this workload. */
+    void verify(Services services);
+
+    /** Deletes the state that has no retention. */
+    default void retire(Services services) throws Exception {}
+
+    /** Checks through the API that the state is gone. Every retention has passed. */
+    void verifyGone(Services services);
+}
