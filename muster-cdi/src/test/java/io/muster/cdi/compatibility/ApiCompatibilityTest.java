@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,10 +28,21 @@ class ApiCompatibilityTest {
     private static final Path ROOTS = Path.of("../config/api/roots.txt");
     private static final Path RELEASED = Path.of("../config/api/released.txt");
 
+    /** This module cannot see {@code muster-temporal}, whose {@code TemporalApiTest} checks these lines. */
+    private static final String TEMPORAL = "io.muster.temporal.";
+
+    private static SortedSet<String> signatures;
+
+    @BeforeAll
+    static void describe() throws IOException {
+        signatures = ApiSignatures.of(roots());
+    }
+
     @Test
     void everyReleasedSignatureStillExists() throws IOException {
         List<String> released = Files.readAllLines(RELEASED);
-        SortedSet<String> current = ApiSignatures.of(roots());
+        Set<String> current = new TreeSet<>(signatures);
+        released.stream().filter(line -> line.startsWith(TEMPORAL)).forEach(current::add);
         assertEquals(List.of(), ApiSignatures.breaks(released, current));
         if (Boolean.getBoolean("muster.api.record")) {
             Files.write(RELEASED, current);
@@ -36,12 +51,41 @@ class ApiCompatibilityTest {
     }
 
     @Test
-    void noSignatureReachesTheNodeRuntime() throws IOException {
+    void noSignatureReachesTheNodeRuntimeOrAnInternalPackage() {
         assertEquals(
                 List.of(),
-                ApiSignatures.of(roots()).stream()
-                        .filter(line -> line.startsWith("io.muster.node."))
+                signatures.stream()
+                        .filter(line -> line.startsWith("io.muster.node.") || line.contains(".internal."))
                         .toList());
+    }
+
+    @Test
+    void theRootsNameThePackagesThatAreDocumentedAsPublicApi() throws IOException {
+        SortedSet<String> documented = new TreeSet<>();
+        try (DirectoryStream<Path> modules = Files.newDirectoryStream(Path.of(".."), "muster-*")) {
+            for (Path module : modules) {
+                documented.addAll(publicPackages(module.resolve("src/main/java")));
+            }
+        }
+        assertEquals(
+                List.copyOf(documented),
+                Files.readAllLines(ROOTS).stream()
+                        .filter(root -> root.endsWith(".*"))
+                        .sorted()
+                        .toList());
+    }
+
+    private static List<String> publicPackages(Path sources) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> files = Files.isDirectory(sources) ? Files.walk(sources) : Stream.empty()) {
+            for (Path file :
+                    files.filter(each -> each.endsWith("package-info.java")).toList()) {
+                if (Files.readString(file).contains("This package is public API")) {
+                    names.add(sources.relativize(file.getParent()).toString().replace(File.separatorChar, '.') + ".*");
+                }
+            }
+        }
+        return names;
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.muster.cdi.compatibility;
 
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Target;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -97,6 +99,9 @@ final class ApiSignatures {
                                     .map(each -> each.getName())
                                     .toList());
         }
+        if (type.isAnnotation()) {
+            describeAnnotation(type);
+        }
         describeMembers(type, type, extensible);
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             if (isVisible(constructor)) {
@@ -104,6 +109,20 @@ final class ApiSignatures {
             }
         }
         pending.addAll(List.of(type.getDeclaredClasses()));
+    }
+
+    /** A program depends on the defaults that it leaves out, and on the places where it uses the annotation. */
+    private void describeAnnotation(Class<?> type) {
+        for (Method element : type.getDeclaredMethods()) {
+            if (element.getDefaultValue() != null) {
+                String value = Arrays.deepToString(new Object[] {element.getDefaultValue()});
+                lines.add(type.getName() + " default " + element.getName() + " " + value);
+            }
+        }
+        Target target = type.getAnnotation(Target.class);
+        for (ElementType place : target == null ? new ElementType[0] : target.value()) {
+            add(type, "annotates " + place);
+        }
     }
 
     /** Members of a hidden supertype count as members of the visible type. */
