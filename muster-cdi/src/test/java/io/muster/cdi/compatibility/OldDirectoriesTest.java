@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.MusterNode;
 import io.muster.cdi.Container;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +22,7 @@ class OldDirectoriesTest {
     @ParameterizedTest
     @ValueSource(strings = "format-1.zip")
     void snapshotsAndLogOpenWhole(String archive) throws IOException {
-        unpack(archive);
+        Archives.unpack(archive, root);
         try (Container container = ReleasedData.beans(root)) {
             Map<Integer, ReleasedData.Item> expected = new TreeMap<>();
             IntStream.range(0, ReleasedData.WRITES).forEach(place -> expected.put(place, ReleasedData.item(place)));
@@ -40,16 +37,6 @@ class OldDirectoriesTest {
                     .write(0, ReleasedData.TIMEOUT);
             assertEquals(ReleasedData.WRITES * (ReleasedData.WRITES + 1L) / 2, total);
             assertTrue(node.status("tenant").snapshotIndex() > 0);
-        }
-    }
-
-    private void unpack(String archive) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("/directories/" + archive))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = root.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.write(file, zip.readAllBytes());
-            }
         }
     }
 }

@@ -1,0 +1,97 @@
+package io.muster.cdi.compatibility;
+
+import io.muster.MusterNode;
+import io.muster.Preset;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.testing.process.Await;
+import io.muster.testing.proxy.FreePort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+/** The nodes {@code n1}, {@code n2} and so on in this JVM, with all services, placement and the MVStore. */
+final class ReleasedCluster implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** One more than the replicas of a shard, so that each node lacks a shard. */
+    static final int NODES = 4;
+
+    private final List<FreePort> ports;
+    private final List<Services> nodes = new ArrayList<>();
+
+    ReleasedCluster(Path root, int size) {
+        ports = Stream.generate(FreePort::lease).limit(size).toList();
+        StringJoiner peers = new StringJoiner(",");
+        for (int i = 0; i < size; i++) {
+            peers.add("n" + (i + 1) + "=127.0.0.1:" + ports.get(i).number());
+        }
+        try {
+            for (int i = 0; i < size; i++) {
+                String id = "n" + (i + 1);
+                MusterNode.Builder node = configured()
+                        .nodeId(id)
+                        .port(ports.get(i).number())
+                        .peers(peers.toString())
+                        .dataDirectory(root.resolve(id));
+                nodes.add(Services.start(node, Service.values()));
+            }
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private static MusterNode.Builder configured() {
+        return MusterNode.builder()
+                .preset(Preset.TESTING)
+                .host("127.0.0.1")
+                .electionTimeout(Duration.ofSeconds(1))
+                .heartbeatInterval(Duration.ofMillis(100))
+                .property("muster.write.timeout", "30s")
+                .property("muster.read.timeout", "30s")
+                .property("muster.log.segment-size", "1MiB")
+                .property("muster.limits.command-size", "64KiB")
+                .property("muster.compaction.retain-entries", "0")
+                // The test must see the recorded holders before their lease expires.
+                .property("muster.lease.ttl", "10m")
+                .property("muster.shards", "4")
+                .property("muster.placement.enabled", "true")
+                .property("muster.workflow.store", "mvstore");
+    }
+
+    List<Services> nodes() {
+        return nodes;
+    }
+
+    Services first() {
+        return nodes.getFirst();
+    }
+
+    /** Returns the nodes that hold each shard, as text. */
+    String placement() {
+        return first().sharding().placement().shards().stream()
+                .map(shard -> shard.name() + shard.replicas().stream().sorted().toList())
+                .toList()
+                .toString();
+    }
+
+    void awaitLeaders() {
+        MusterNode node = first().node();
+        Await.until("all groups have leaders", PATIENCE, () -> node.groups().stream()
+                .allMatch(group -> nodes.stream().anyMatch(each -> each.node().isLeader(group))));
+    }
+
+    @Override
+    public void close() {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            nodes.forEach(node -> threads.execute(node::close));
+        }
+        ports.forEach(FreePort::close);
+    }
+}
