@@ -1,0 +1,115 @@
+package io.muster.service.compatibility;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Makes and describes values of the services' types by reflection, so that one source runs on every release. */
+final class Samples {
+    private Samples() {}
+
+    /** Returns values in which each variant and enum constant occurs, and null for each nullable component. */
+    static List<Object> of(Type type, String name) {
+        if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
+            return List.of(of(list.getActualTypeArguments()[0], name), List.of());
+        }
+        Class<?> raw = (Class<?>) type;
+        if (raw.isEnum()) {
+            return List.of(raw.getEnumConstants());
+        }
+        if (raw.isSealed()) {
+            return Arrays.stream(raw.getPermittedSubclasses())
+                    .flatMap(variant -> of(variant, name).stream())
+                    .toList();
+        }
+        return raw.isRecord() ? records(raw) : scalars(raw, name);
+    }
+
+    /** Varies one component at a time. */
+    private static List<Object> records(Class<?> type) {
+        List<List<Object>> choices = new ArrayList<>();
+        for (RecordComponent component : type.getRecordComponents()) {
+            List<Object> values = new ArrayList<>(of(component.getGenericType(), component.getName()));
+            if (component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+                values.add(null);
+            }
+            choices.add(values);
+        }
+        Object[] first = choices.stream().map(List::getFirst).toArray();
+        List<Object> records = new ArrayList<>(List.of(create(type, first)));
+        for (int i = 0; i < first.length; i++) {
+            for (Object other : choices.get(i).subList(1, choices.get(i).size())) {
+                Object[] varied = first.clone();
+                varied[i] = other;
+                records.add(create(type, varied));
+            }
+        }
+        return records;
+    }
+
+    private static List<Object> scalars(Class<?> type, String name) {
+        int number = 1 + Math.floorMod(name.hashCode(), 999);
+        return switch (type.getSimpleName()) {
+            case "boolean" -> List.of(true, false);
+            case "int" -> List.of(number);
+            case "long" -> List.of(10_000_000_000L + number);
+            case "String" -> List.of(name);
+            case "Duration" -> List.of(Duration.ofSeconds(number));
+            case "UUID" -> List.of(new UUID(number, -number));
+            case "Bytes" -> List.of(create(type, (Object) new byte[] {0, (byte) number, -1}));
+            default -> throw new IllegalArgumentException("no sample of " + type.getName() + ": add one here");
+        };
+    }
+
+    /** Returns all names and values of a value. Only records and enum constants start with a capital letter. */
+    static String describe(Object value) {
+        return switch (value) {
+            case null -> "null";
+            case Record record ->
+                Arrays.stream(record.getClass().getRecordComponents())
+                        .map(component -> component.getName() + "=" + describe(field(record, component.getName())))
+                        .collect(Collectors.joining(", ", record.getClass().getSimpleName() + "(", ")"));
+            case List<?> list -> list.stream().map(Samples::describe).toList().toString();
+            case Enum<?> constant -> constant.name();
+            case Duration duration -> duration.toMillis() + "ms";
+            default ->
+                value.getClass().getSimpleName().equals("Bytes")
+                        ? "0x" + HexFormat.of().formatHex((byte[]) field(value, "array"))
+                        : value.toString();
+        };
+    }
+
+    /** Calls the constructor with these arguments, which for a record is the canonical one. */
+    static Object create(Class<?> type, Object... arguments) {
+        try {
+            Constructor<?> constructor = Arrays.stream(type.getDeclaredConstructors())
+                    .filter(each -> each.getParameterCount() == arguments.length)
+                    .findFirst()
+                    .orElseThrow();
+            constructor.setAccessible(true);
+            return constructor.newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot create " + type.getName(), e);
+        }
+    }
+
+    static Object field(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + owner.getClass().getName() + "." + name, e);
+        }
+    }
+}
