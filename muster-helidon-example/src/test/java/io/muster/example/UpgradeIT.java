@@ -1,0 +1,235 @@
+package io.muster.example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeClient;
+import io.muster.testing.process.NodeProcess;
+import io.muster.testing.process.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades three processes from the last release to this build, one at a time, under orders, deposits and locks. */
+@Tag("deep")
+class UpgradeIT {
+    private static final String RELEASE = "f885d297";
+    private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Set<Integer> UNANSWERED = Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504);
+    private static final int ROUNDS_PER_STAGE = 5;
+
+    /** A wallet lists only its last 1,000 deposits. */
+    private static final int DEPOSITS_PER_WALLET = 100;
+
+    private final Map<String, String> runIds = new ConcurrentHashMap<>();
+    private final AtomicLong lastToken = new AtomicLong();
+    private final List<Load> loads = new ArrayList<>();
+    private volatile boolean loading = true;
+    private ProcessCluster cluster;
+
+    @TempDir
+    Path directory;
+
+    private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
+
+    @Test
+    void everyAcknowledgedCallTakesEffectOnce() throws Exception {
+        Path released = ReleasedExample.jar(RELEASE);
+        for (String id : List.of("n1", "n2", "n3")) {
+            install(id, released);
+        }
+        try (TestSink sink = new TestSink();
+                ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink));
+                ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            cluster = started;
+            try {
+                cluster.awaitReady();
+                Load orders = start(callers, this::order);
+                Load deposits = start(callers, this::deposit);
+                start(callers, round -> lock());
+                start(callers, round -> lock());
+                upgrade();
+                loading = false;
+                loads.forEach(load -> load.end().join());
+                checkOrders(orders.rounds().get(), sink);
+                checkDeposits(deposits.rounds().get());
+                cluster.awaitReady();
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            } finally {
+                loading = false;
+                callers.shutdownNow();
+            }
+        }
+    }
+
+    /** Each node starts the jar behind a link of its own, so a restart can change its release. */
+    private List<String> command(TestSink sink) {
+        return ProcessCluster.javaJar(
+                directory.resolve("{id}.jar"), "-XX:TieredStopAtLevel=1", "-Dmuster.shards=4", sink.option());
+    }
+
+    private void install(String id, Path jar) throws IOException {
+        Path link = directory.resolve(id + ".jar");
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, jar.toAbsolutePath());
+    }
+
+    private void upgrade() throws IOException {
+        awaitProgress();
+        for (NodeProcess node : cluster.nodes()) {
+            assertTrue(node.stop(PATIENCE), node + " stops");
+            install(node.id(), CURRENT);
+            node.start();
+            cluster.awaitReady();
+            awaitProgress();
+        }
+    }
+
+    private Load start(ExecutorService callers, IntConsumer round) {
+        AtomicInteger rounds = new AtomicInteger();
+        Runnable loop = () -> {
+            while (loading) {
+                round.accept(rounds.get());
+                rounds.incrementAndGet();
+                // The pause leaves the processors to a starting node.
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        };
+        loads.add(new Load(rounds, CompletableFuture.runAsync(loop, callers)));
+        return loads.getLast();
+    }
+
+    private void awaitProgress() {
+        for (Load load : loads) {
+            int goal = load.rounds().get() + ROUNDS_PER_STAGE;
+            Await.until("the callers continue", PATIENCE, () -> {
+                // Throws the failure of a caller.
+                load.end().getNow(null);
+                return load.rounds().get() >= goal;
+            });
+        }
+    }
+
+    /** Every fourth order stays open until all nodes are upgraded. */
+    private void order(int round) {
+        runIds.put("o" + round, startOrder("o" + round));
+        if (round % 4 != 0) {
+            approve("o" + round);
+        }
+    }
+
+    private String startOrder(String id) {
+        return call(202, client -> client.put("/orders/" + id, "{\"cents\":900,\"sleepMs\":1000}"))
+                .field("runId");
+    }
+
+    private void approve(String id) {
+        call(202, client -> client.post("/orders/" + id + "/approval", "application/json", "{\"approved\":true}", "k"));
+    }
+
+    /** The deposits of the rounds are in turn awaited, told and delayed. */
+    private void deposit(int round) {
+        String path = wallet(round) + "/deposits"
+                + List.of("", "?wait=false", "?delayMs=3000").get(round % 3);
+        String body = "{\"cents\":5,\"ref\":\"d" + round + "\"}";
+        call(round % 3 == 0 ? 200 : 202, client -> client.post(path, "application/json", body, "d" + round));
+    }
+
+    private static String wallet(int round) {
+        return "/wallets/w" + round / DEPOSITS_PER_WALLET;
+    }
+
+    /** A grant must have a larger token than every grant that was acknowledged before its request. */
+    private void lock() {
+        long before = lastToken.get();
+        Answer grant = call(200, client -> {
+            Answer answer = client.post("/locks/door/acquire?waitMs=5000&holdMs=50", "text/plain", "", "");
+            return answer.code() == 423 ? null : answer;
+        });
+        long token = Long.parseLong(grant.field("token"));
+        assertTrue(token > before, "token " + token + " was granted after " + before);
+        lastToken.accumulateAndGet(token, Math::max);
+    }
+
+    private void checkOrders(int count, TestSink sink) {
+        IntStream.range(0, count).filter(round -> round % 4 == 0).forEach(round -> approve("o" + round));
+        runIds.forEach((id, runId) -> {
+            assertEquals(
+                    "COMPLETED",
+                    call(200, client -> client.get("/orders/" + id + "?waitMs=10000"))
+                            .field("state"),
+                    id);
+            assertEquals(runId, startOrder(id), id);
+            // An interrupted activity runs again with the same key, by which its receiver recognizes it.
+            List<String> effects = sink.of(id).stream()
+                    .filter(effect -> effect.status() == 200)
+                    .map(effect -> List.of(effect.kind(), effect.key()))
+                    .distinct()
+                    .map(List::getFirst)
+                    .toList();
+            assertEquals(List.of("reserve", "charge", "ship"), effects, id);
+        });
+    }
+
+    private void checkDeposits(int count) {
+        // The new release must recognize the keys that the old one stored.
+        IntStream.range(0, ROUNDS_PER_STAGE).forEach(this::deposit);
+        for (int first = 0; first < count; first += DEPOSITS_PER_WALLET) {
+            String path = wallet(first);
+            List<String> refs = IntStream.range(first, Math.min(count, first + DEPOSITS_PER_WALLET))
+                    .mapToObj(round -> "d" + round)
+                    .sorted()
+                    .toList();
+            Await.until(
+                    "the deposits arrive in " + path,
+                    PATIENCE,
+                    () -> Integer.parseInt(call(200, client -> client.get(path)).field("count")) >= refs.size());
+            for (NodeProcess node : cluster.nodes()) {
+                Answer wallet = call(200, client -> node.http().get(path));
+                assertEquals(
+                        refs,
+                        Stream.of(wallet.field("refs").split(",")).sorted().toList(),
+                        path);
+                assertEquals(Integer.toString(5 * refs.size()), wallet.field("balance"), path);
+            }
+        }
+    }
+
+    /** Repeats a request on random nodes until one answers it. The request returns null to be repeated. */
+    private Answer call(int expected, Function<NodeClient, Answer> request) {
+        AtomicReference<Answer> last = new AtomicReference<>();
+        Await.until("a node answers", PATIENCE, () -> {
+            last.set(request.apply(
+                    cluster.nodes().get(ThreadLocalRandom.current().nextInt(3)).http()));
+            return last.get() != null && !UNANSWERED.contains(last.get().code());
+        });
+        assertEquals(expected, last.get().code(), last.get()::toString);
+        return last.get();
+    }
+}
