@@ -89,6 +89,8 @@ final class ReleasedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // The first node holds the locks of the schedules, and needs a quorum to release them.
+        nodes.stream().limit(1).forEach(Services::close);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             nodes.forEach(node -> threads.execute(node::close));
         }
