@@ -42,6 +42,7 @@
     <!-- Fixed, so that the same sources and the same JDKs give the same jars, byte by byte. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <javac.lint>all,-processing</javac.lint>
+    <errorprone.unused>@${maven.multiModuleProjectDirectory}/config/errorprone.args</errorprone.unused>
     <!-- The default tests end before the optimizing compiler pays off; the profile deep enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Heap and flags of the JVM that runs the tests of one module. -->
@@ -343,7 +344,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -352,7 +353,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+                  <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:OFF</arg>
                 </compilerArgs>
               </configuration>
             </execution>

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three applications in one process on loopback: what a caller sees does not depend on the node that it calls. */
@@ -218,6 +219,7 @@ class ThreeContainersTest {
     }
 
     @Test
+    @Tag("deep")
     void withoutAQuorumWritesAreRefusedAndLocalReadsWork() {
         containers.get(0).get(Ledger.class).add(3);
         Container last = leader();

@@ -10,6 +10,7 @@ import io.muster.raft.Membership.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GroupTest {
@@ -106,6 +107,7 @@ class GroupTest {
 
     /** F31: 3 to 7 voters, learners, transfers and snapshots, while nodes crash and links break. */
     @Test
+    @Tag("deep")
     void changesOfTheMembersNeverSplitTheHistory() {
         int committed = 0;
         int begun = 0;

@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a digest sees and what it does not. */
@@ -94,6 +95,7 @@ class DigestTest {
     }
 
     @Test
+    @Tag("deep")
     void anotherProcessComputesTheSameDigestsAndReadsTheSameValues() throws IOException, InterruptedException {
         List<String> here = run();
         Process process = new ProcessBuilder(

@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -223,6 +224,7 @@ class HostileBytesTest {
     }
 
     @Test
+    @Tag("deep")
     void mutatedAndCutValuesNeverEndInAnythingElse() {
         SplittableRandom random = new SplittableRandom(7);
         RandomValues values = new RandomValues(random);

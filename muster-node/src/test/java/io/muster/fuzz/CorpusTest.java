@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +56,7 @@ class CorpusTest {
     }
 
     @Test
+    @Tag("deep")
     void aLengthThatCostsMemoryIsNoticed() {
         assertThrows(AssertionError.class, () -> Allocation.bounded(5, () -> assertEquals(0, new byte[16 << 20][0])));
     }

@@ -166,6 +166,7 @@ final class FooterTest {
     }
 
     @Test
+    @Tag("deep")
     void aFooterThatIsDamagedOrOfAnotherSegmentIsNone() {
         sealedLog();
         String name = segments().get(3);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is said about a log agrees with what a start does, whatever has happened to it. */
@@ -63,6 +64,7 @@ class LogCheckTest {
     }
 
     @Test
+    @Tag("deep")
     void somethingIsLostExactlyIfTheLogCannotBeOpened() {
         SplittableRandom random = new SplittableRandom(4);
         int lost = 0;

@@ -172,6 +172,7 @@ final class SegmentsTest {
     }
 
     @Test
+    @Tag("deep")
     void theRecordThatBeginsASegmentIsNotInItsCheckpoint() {
         for (int filler = 0; filler < 2000; filler += 100) {
             CrashDevice disk = new CrashDevice();

@@ -38,9 +38,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One thread is held in the middle of what it does while the others go on. The simulator takes each turn whole. */
+@Tag("deep")
 class LateThreadsTest extends WithCluster {
     private final Journal journal = new Journal();
     private final List<RunningNode> nodes = new ArrayList<>();

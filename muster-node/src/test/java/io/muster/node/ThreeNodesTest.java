@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ThreeNodesTest extends WithCluster {
@@ -140,6 +141,7 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
+    @Tag("deep")
     void withoutAMajorityWritesAndReadsFailAndWhatWasDefiniteNeverShows() {
         Cluster.Member leader = cluster.leader();
         leader.write("before");

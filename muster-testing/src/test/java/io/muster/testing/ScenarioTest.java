@@ -228,7 +228,7 @@ class ScenarioTest {
     @Test
     void splitVotesResolveWithinFiveTerms() {
         int slow = 0;
-        for (long seed = 0; seed < Depth.of(100, 1_000); seed++) {
+        for (long seed = 0; seed < Depth.of(20, 1_000); seed++) {
             // all start at once, and four voters can split evenly
             SimCluster cluster = SimCluster.start(seed, THREE.withNodes(4));
             SimNode leader = cluster.leader();

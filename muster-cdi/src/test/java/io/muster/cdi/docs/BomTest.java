@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,8 +39,10 @@ class BomTest {
     }
 
     private static List<String> values(String module, String element) throws IOException {
+        // A module is a directory or a POM.
+        Path pom = Checkout.ROOT.resolve(module.endsWith(".xml") ? module : module + "/pom.xml");
         return Pattern.compile("<" + Pattern.quote(element) + ">([^<]*)<")
-                .matcher(Files.readString(Checkout.ROOT.resolve(module).resolve("pom.xml")))
+                .matcher(Files.readString(pom))
                 .results()
                 .map(found -> found.group(1))
                 .toList();

@@ -6,6 +6,7 @@ import io.muster.ClusterStatus;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadinessTest extends WithCluster {
     @ParameterizedTest
     @CsvSource({"member, true", "quorum, false", "caught-up, false"})
+    @Tag("deep")
     void aNodeWithoutAQuorumIsReadyOnlyIfThatIsAllThatWasAsked(String standard, boolean ready) {
         cluster = Cluster.of(directory, 3).with("muster.health.readiness", standard);
         cluster.startFirst(3);

@@ -9,8 +9,10 @@ import io.muster.MembershipException;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("deep")
 class PreferenceTest extends WithCluster {
     @Test
     void anObserverVotesAndNeverLeads() {

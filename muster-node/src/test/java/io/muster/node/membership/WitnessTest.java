@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with a state and a witness, which is {@code n3}. */
+@Tag("deep")
 class WitnessTest extends WithCluster {
     private void start() {
         cluster = Cluster.of(directory, 3)

@@ -23,9 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node keeps its snapshots where an application wants them. */
+@Tag("deep")
 class SnapshotChoiceTest extends WithCluster {
     private static final String APART = "states";
 

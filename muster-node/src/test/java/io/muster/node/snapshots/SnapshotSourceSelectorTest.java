@@ -12,11 +12,13 @@ import io.muster.wire.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who gives a snapshot: a follower if one can, the leader if none does. */
 @Timeout(60)
+@Tag("deep")
 class SnapshotSourceSelectorTest extends SnapshotWorkers {
     private final List<SnapshotWorkerNode.Sent> asked = new ArrayList<>();
 

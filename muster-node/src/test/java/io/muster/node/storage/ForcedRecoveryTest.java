@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes are lost for ever, and the third one goes on. */
+@Tag("deep")
 public class ForcedRecoveryTest extends WithCluster {
     private static final int LINES = 20;
     public static final String YES = "n1 goes on alone";

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Other programs remove, replace and add files in a data directory. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be moved there")
+@Tag("deep")
 class ForeignChangesTest {
     @TempDir
     Path directory;

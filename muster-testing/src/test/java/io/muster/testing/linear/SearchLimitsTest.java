@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.linear.Histories.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long histories, hard ones, and those that are too hard. */
+@Tag("deep")
 class SearchLimitsTest {
     private static Operation ok(int process, long called, long returned, Action action) {
         return new Operation(process, action, called, returned, new Outcome.Ok(null));

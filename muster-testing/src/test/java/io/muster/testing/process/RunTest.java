@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs on a service that is sound, or broken on purpose: what each check notices, and what a run leaves behind. */
+@Tag("deep")
 class RunTest {
     private static final Run.Load LOAD = new Run.Load(2, Duration.ofMillis(1), Duration.ofSeconds(20), 1);
     private static final Duration PACE = Duration.ofMillis(10);

@@ -163,6 +163,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("deep")
     void aClusterBootstrapsFromAddressesAndShowsNothingOnTheWire() {
         LinkedHashMap<String, Integer> targets = new LinkedHashMap<>();
         List.of(1, 2).forEach(i -> targets.put("n" + i, port(i)));
