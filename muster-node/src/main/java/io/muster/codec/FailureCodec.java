@@ -134,6 +134,21 @@ public final class FailureCodec {
     }
 
     /**
+     * Encodes an exception of which only the class and the message are known.
+     *
+     * @param className the binary name of its class
+     * @param message its message
+     */
+    public static byte[] withoutFields(String className, String message) {
+        Packer out = new Packer();
+        out.tuple(3);
+        out.string(className);
+        out.string(message);
+        out.nil();
+        return out.toByteArray();
+    }
+
+    /**
      * The part of an encoded exception that needs no registered class.
      *
      * @param className binary name of its class

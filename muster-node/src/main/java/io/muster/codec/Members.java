@@ -1,9 +1,12 @@
 package io.muster.codec;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,9 @@ final class Members {
 
     /** Null if unknown members are skipped silently, as those of exceptions are. */
     private final @Nullable RemovedMembers removed;
+
+    /** The indexes of the members that are left out while they have no value. */
+    private final BitSet added;
 
     /** A member's names, accessors and shape. */
     record Member(
@@ -33,6 +39,11 @@ final class Members {
     record Packed(byte[] bytes, long digest) {}
 
     Members(String owner, List<Member> members, @Nullable RemovedMembers removed) {
+        this(owner, members, removed, new BitSet());
+    }
+
+    Members(String owner, List<Member> members, @Nullable RemovedMembers removed, BitSet added) {
+        this.added = added;
         this.owner = owner;
         this.removed = removed;
         this.list = members.toArray(Member[]::new);
@@ -63,8 +74,9 @@ final class Members {
      * @param made an instance as its constructor makes it, if the reader will have one
      */
     void write(Packer out, Object target, @Nullable Object made) {
-        out.map(list.length);
-        for (Member member : list) {
+        Member[] present = present(target);
+        out.map(present.length);
+        for (Member member : present) {
             out.raw(member.packed().bytes());
             try {
                 Object there = made == null ? null : member.getter().get(made);
@@ -76,11 +88,29 @@ final class Members {
         out.end();
     }
 
+    private Member[] present(Object target) {
+        if (added.isEmpty()) {
+            return list;
+        }
+        Member[] present = new Member[list.length];
+        int count = 0;
+        for (int i = 0; i < list.length; i++) {
+            Member member = list[i];
+            if (!added.get(i)
+                    || !Objects.equals(
+                            member.getter().get(target), member.shape().missing())) {
+                present[count++] = member;
+            }
+        }
+        return Arrays.copyOf(present, count);
+    }
+
     /** Folded so that the order of members does not count: neither the JVM nor the next version promises it. */
     long digest(Object target, int depth) {
         int below = Digests.below(depth);
-        long sum = list.length;
-        for (Member member : list) {
+        Member[] present = present(target);
+        long sum = present.length;
+        for (Member member : present) {
             long digest = member.shape().fold(member.getter().get(target), below);
             sum += Digests.then(member.packed().digest(), digest);
         }

@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import java.lang.reflect.RecordComponent;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordShape implements Shape<Object> {
     private final String name;
     private final RemovedMembers removed;
+    private final BitSet added = new BitSet();
     private Members members;
     private Access.Maker maker;
 
@@ -15,6 +18,10 @@ final class RecordShape implements Shape<Object> {
     RecordShape(Class<?> type) {
         name = type.getSimpleName();
         removed = new RemovedMembers(type);
+        RecordComponent[] components = type.getRecordComponents();
+        for (int i = 0; i < components.length; i++) {
+            added.set(i, components[i].isAnnotationPresent(Added.class));
+        }
         members = new Members(name, List.of(), null);
         maker = arguments -> {
             throw new IllegalStateException(name + " is not complete");
@@ -22,7 +29,7 @@ final class RecordShape implements Shape<Object> {
     }
 
     void complete(List<Members.Member> components, Access.Maker canonical) {
-        members = new Members(name, components, removed);
+        members = new Members(name, components, removed, added);
         maker = canonical;
     }
 

@@ -40,6 +40,10 @@ public final class Waits {
 
     /** Returns whether a future completes, in any way, within the limit. */
     public static boolean done(Host host, CompletableFuture<?> future, Duration limit) throws InterruptedException {
+        return future.isDone() ? await(host, future, limit) : Blocking.during(() -> await(host, future, limit));
+    }
+
+    private static boolean await(Host host, CompletableFuture<?> future, Duration limit) throws InterruptedException {
         try {
             host.await(future, bounded(limit));
             return true;

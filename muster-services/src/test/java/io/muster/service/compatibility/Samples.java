@@ -1,5 +1,8 @@
 package io.muster.service.compatibility;
 
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -10,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes and describes values of the services' types by reflection, so that one source runs on every release. */
@@ -39,8 +44,15 @@ final class Samples {
     private static List<Object> records(Class<?> type) {
         List<List<Object>> choices = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            List<Object> values = new ArrayList<>(of(component.getGenericType(), component.getName()));
-            if (component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+            List<Object> values = new ArrayList<>();
+            if (addedAt(component) > 0) {
+                values.add(unset(component));
+            }
+            // A recursive component ends with its null.
+            if (component.getType() != type) {
+                values.addAll(of(component.getGenericType(), component.getName()));
+            }
+            if (component.getAnnotatedType().isAnnotationPresent(Nullable.class) && addedAt(component) == 0) {
                 values.add(null);
             }
             choices.add(values);
@@ -71,12 +83,48 @@ final class Samples {
         };
     }
 
+    /** Returns the level in an element's {@code @Added}, or 0. The first release lacks that annotation. */
+    private static int addedAt(AnnotatedElement element) {
+        try {
+            for (Annotation annotation : element.getAnnotations()) {
+                if (annotation.annotationType().getSimpleName().equals("Added")) {
+                    return (int) annotation.annotationType().getMethod("level").invoke(annotation);
+                }
+            }
+            return 0;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read the level of " + element, e);
+        }
+    }
+
+    private static Object unset(RecordComponent component) {
+        return Array.get(Array.newInstance(component.getType(), 1), 0);
+    }
+
+    /** Returns the components that the encoding of a record has. */
+    private static Stream<RecordComponent> present(Record record) {
+        return Arrays.stream(record.getClass().getRecordComponents())
+                .filter(each -> addedAt(each) == 0 || !Objects.equals(field(record, each.getName()), unset(each)));
+    }
+
+    /** Returns the highest level at which a variant or a present component in a value was added, or 0. */
+    static int addedLevel(Object value) {
+        return switch (value) {
+            case Record record ->
+                present(record)
+                        .mapToInt(each -> Math.max(addedAt(each), addedLevel(field(record, each.getName()))))
+                        .reduce(addedAt(record.getClass()), Math::max);
+            case List<?> list -> list.stream().mapToInt(Samples::addedLevel).reduce(0, Math::max);
+            case null, default -> 0;
+        };
+    }
+
     /** Returns all names and values of a value. Only records and enum constants start with a capital letter. */
     static String describe(Object value) {
         return switch (value) {
             case null -> "null";
             case Record record ->
-                Arrays.stream(record.getClass().getRecordComponents())
+                present(record)
                         .map(component -> component.getName() + "=" + describe(field(record, component.getName())))
                         .collect(Collectors.joining(", ", record.getClass().getSimpleName() + "(", ")"));
             case List<?> list -> list.stream().map(Samples::describe).toList().toString();

@@ -37,7 +37,7 @@ record StoredType(TypeCodec<Object> codec, ToIntFunction<Object> level) {
         return types;
     }
 
-    /** A command of a part has the level of the shard's command {@code Run} that carries it. */
+    /** A command of a part has the level of the shard's command {@code Run} that carries it, or of what it adds. */
     private static void addParts(Map<String, StoredType> types, CommandHandler shard) {
         Object run = types.get("shard.commands").samples().stream()
                 .filter(command -> command.getClass().getSimpleName().equals("Run"))
@@ -48,7 +48,8 @@ record StoredType(TypeCodec<Object> codec, ToIntFunction<Object> level) {
             add(types, "shard." + name, part, command -> {
                 Object body = Samples.create(field(run, "body").getClass(), (Object)
                         codec(part, "commands").encode(command));
-                return level(shard, Samples.create(run.getClass(), name, 0L, body));
+                return Math.max(
+                        Samples.addedLevel(command), level(shard, Samples.create(run.getClass(), name, 0L, body)));
             });
         });
     }

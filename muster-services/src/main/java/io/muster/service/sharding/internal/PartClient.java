@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,7 +85,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Waits until a query returns a value, wherever the shard is, and returns empty at the limit. */
     public <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
             throws InterruptedException {
-        return shards.queries().await(shard, query, argument, limit);
+        return Blocking.during(() -> shards.queries().await(shard, query, argument, limit));
     }
 
     /** Runs a short query on this node's replica. It fails where the shard is placed on other nodes. */

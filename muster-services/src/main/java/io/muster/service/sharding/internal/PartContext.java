@@ -17,6 +17,9 @@ public interface PartContext<C> {
     /** Returns the current token. Work that became ready under another token than its leader's is inherited. */
     long token();
 
+    /** Returns the shard's command level. Apply must keep the behavior of each released level for its entries. */
+    int level();
+
     /** Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader. */
     boolean full();
 

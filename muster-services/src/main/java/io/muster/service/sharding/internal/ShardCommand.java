@@ -8,6 +8,9 @@ sealed interface ShardCommand {
     /** Draws a new token, if the entry has this term. The first one records the number of shards in the group. */
     record Begin(long term, int shards, long maxBytes) implements ShardCommand {}
 
+    /** Raises the shard to a command level, which every member supports. Later entries are applied at that level. */
+    record Upgrade(int level) implements ShardCommand {}
+
     /** Fires the due timers of all parts. */
     record Tick() implements ShardCommand {}
 

@@ -60,6 +60,19 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.token();
     }
 
+    /**
+     * Returns the shard's command level, which only grows. A command or an {@link io.muster.codec.Added} component of a
+     * later level must not be written before the shard has reached that level.
+     */
+    public int level() {
+        return tenure.level();
+    }
+
+    /** Returns whether this node is shutting down. Work that fails now may have failed for that reason alone. */
+    public boolean stopping() {
+        return tenure.shards().stopping();
+    }
+
     /** Returns whether this node still leads under this token. Ask right before running user code. */
     public boolean active() {
         return tenure.active();

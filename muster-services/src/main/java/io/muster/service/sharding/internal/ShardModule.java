@@ -58,9 +58,10 @@ public final class ShardModule implements ServiceModule {
     public void start(MusterNode node) {
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
+        ShardUpgrader upgrader = new ShardUpgrader(shards);
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
-            runners.put(id.name(), new ShardRunner(shards, id, factories));
+            runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader));
         });
         ShardBalancer balancer = new ShardBalancer(shards, runners.values());
         PlacementPlanner planner = new PlacementPlanner(shards, balancer);
@@ -74,6 +75,8 @@ public final class ShardModule implements ServiceModule {
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";
             node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
+            node.telemetry()
+                    .gauge("muster_shard_level" + label, () -> shards.peek(runner.id(), ShardState::currentLevel, 0));
             runner.start();
         }
         node.telemetry().gauge("muster_shards_led", () -> runners.keySet().stream()
@@ -117,6 +120,7 @@ public final class ShardModule implements ServiceModule {
     public void stop() {
         Started now = started();
         MusterNode node = now.shards().node();
+        now.shards().beginStop();
         now.planner().stop();
         now.balancer().stop();
         List<CompletableFuture<Boolean>> handovers = new ArrayList<>();

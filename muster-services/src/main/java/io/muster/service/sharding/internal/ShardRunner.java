@@ -21,6 +21,7 @@ final class ShardRunner {
     private final Shards shards;
     private final ShardId id;
     private final Map<String, Function<ShardTenure, PartWorker>> factories;
+    private final ShardUpgrader upgrader;
     private final Driver driver;
     private final ArrayDeque<Long> toWithdraw = new ArrayDeque<>();
     private volatile @Nullable Running running;
@@ -30,7 +31,12 @@ final class ShardRunner {
 
     private record Running(ShardTenure tenure, TimerDriver timers, OutboxRelay relay, Map<String, Worker> workers) {}
 
-    ShardRunner(Shards shards, ShardId id, Map<String, Function<ShardTenure, PartWorker>> factories) {
+    ShardRunner(
+            Shards shards,
+            ShardId id,
+            Map<String, Function<ShardTenure, PartWorker>> factories,
+            ShardUpgrader upgrader) {
+        this.upgrader = upgrader;
         this.shards = shards;
         this.id = id;
         this.factories = factories;
@@ -91,6 +97,7 @@ final class ShardRunner {
             }
             return begin(term) ? Duration.ZERO : Duration.ofMillis(50);
         }
+        upgrader.step(now.tenure());
         for (var factory : factories.entrySet()) {
             if (!now.workers().containsKey(factory.getKey())) {
                 startWorker(now, factory.getKey(), factory.getValue().apply(now.tenure()));

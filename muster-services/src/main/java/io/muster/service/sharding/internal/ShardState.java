@@ -16,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
+    /** The newest command level of the shards and their parts. */
+    static final int LEVEL = 2;
+
     private final ShardId id;
     private final Tables tables = new Tables();
     private final PartTables own;
     private final Counter token;
     private final Counter shards;
+    private final Counter upgradedTo;
     private final Counter maxBytes;
     private final Table<String, Attempts> attempts;
     private final Outbox outbox;
@@ -41,6 +45,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.own = new PartTables(tables, "shard", id);
         this.token = own.counter("token");
         this.shards = own.counter("shards");
+        this.upgradedTo = own.counter("level");
         this.maxBytes = own.counter("max-bytes");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
@@ -53,6 +58,22 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     @Override
+    public int level() {
+        return LEVEL;
+    }
+
+    /** A part's command is sent only after the shard has reached its level, so only the upgrade is ever withheld. */
+    @Override
+    public int level(ShardCommand command) {
+        return command instanceof ShardCommand.Upgrade ? LEVEL : 1;
+    }
+
+    /** Returns the level at which entries are applied now. */
+    int currentLevel() {
+        return (int) Math.max(1, upgradedTo.value());
+    }
+
+    @Override
     public ShardReply apply(ShardCommand command, ApplyContext entry) {
         long now = entry.time().toEpochMilli();
         ShardReply reply =
@@ -62,6 +83,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                                 ? new ShardReply.Stale()
                                 : new ShardReply.Answered(run(run.part(), run.body(), entry));
                     case ShardCommand.Begin begin -> begin(begin, entry);
+                    case ShardCommand.Upgrade upgrade ->
+                        done(() -> upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level())));
                     case ShardCommand.Tick tick -> done(() -> parts.values().forEach(part -> part.tick(entry)));
                     case ShardCommand.Attempt attempt -> attempt(attempt);
                     case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
@@ -196,6 +219,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         @Override
         public long token() {
             return token.value();
+        }
+
+        @Override
+        public int level() {
+            return currentLevel();
         }
 
         @Override

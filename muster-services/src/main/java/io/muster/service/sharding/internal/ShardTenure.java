@@ -22,6 +22,7 @@ final class ShardTenure {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean draining;
     private volatile boolean attempted;
+    private volatile int level = 1;
 
     ShardTenure(Shards shards, ShardId id, long term, long token, Runnable onEnd) {
         this.shards = shards;
@@ -41,6 +42,14 @@ final class ShardTenure {
 
     long token() {
         return token;
+    }
+
+    int level() {
+        return level;
+    }
+
+    void level(int value) {
+        level = value;
     }
 
     /** Once this has returned false it never returns true again. */

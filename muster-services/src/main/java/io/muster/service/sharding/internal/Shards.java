@@ -55,6 +55,7 @@ final class Shards {
     private final Map<ShardId, Size> sizes = new ConcurrentHashMap<>();
     private final boolean placed;
     private final ShardQueries queries;
+    private volatile boolean stopping;
 
     /** The size of a shard on other nodes, and until when callers rely on it. */
     private record Size(long bytes, long until) {}
@@ -74,6 +75,14 @@ final class Shards {
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         queries.serve(BYTES);
+    }
+
+    boolean stopping() {
+        return stopping;
+    }
+
+    void beginStop() {
+        stopping = true;
     }
 
     /** Returns whether shards may live on some nodes only. */

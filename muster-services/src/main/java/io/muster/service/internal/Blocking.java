@@ -1,0 +1,53 @@
+package io.muster.service.internal;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the owner of a thread when that thread waits for a service. An activity gives up its slot meanwhile, because
+ * the work that it waits for may need that slot.
+ */
+public final class Blocking {
+    private static final ThreadLocal<@Nullable Listener> LISTENER = new ThreadLocal<>();
+
+    private Blocking() {}
+
+    /** Receives the waits of one thread, on that thread. Its own waits are not reported. */
+    public interface Listener {
+        /** Reports that a wait begins. */
+        void blocked();
+
+        /** Reports that the wait has ended. It may block, and keeps an interrupt in the thread's flag. */
+        void resumed();
+    }
+
+    /**
+     * Code that waits.
+     *
+     * @param <T> its result
+     */
+    public interface Wait<T> {
+        /** Waits. */
+        T run() throws InterruptedException;
+    }
+
+    /** Sets or removes the listener of this thread. */
+    public static void listen(@Nullable Listener listener) {
+        LISTENER.set(listener);
+    }
+
+    /** Runs a wait, and reports it once, however many waits it contains. */
+    public static <T> T during(Wait<T> wait) throws InterruptedException {
+        Listener listener = LISTENER.get();
+        if (listener == null) {
+            return wait.run();
+        }
+        LISTENER.set(null);
+        listener.blocked();
+        try {
+            return wait.run();
+        } finally {
+            listener.resumed();
+            LISTENER.set(listener);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.Member;
+import io.muster.NotReadyException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.MemberLevels;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Raises the shards that this node leads to its command level, once all members support it. Thread-safe. */
+final class ShardUpgrader {
+    /** A rolling restart takes a while, and needs no warning. */
+    private static final Duration WARN_AFTER = Duration.ofMinutes(10);
+
+    private final Shards shards;
+    private final MemberLevels levels;
+    private final long warnAt;
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    ShardUpgrader(Shards shards) {
+        this.shards = shards;
+        this.levels = new MemberLevels(shards.node(), "shard", ShardState.LEVEL);
+        this.warnAt = Waits.deadline(shards.node().host(), WARN_AFTER);
+    }
+
+    /** Upgrades the shard of a tenure if it can, and tells the tenure the shard's level. */
+    void step(ShardTenure tenure) {
+        if (tenure.level() < ShardState.LEVEL) {
+            if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL && allConfirm()) {
+                upgrade(tenure.id());
+            }
+            tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
+        }
+    }
+
+    private void upgrade(ShardId shard) {
+        try {
+            shards.call(shard, new ShardCommand.Upgrade(ShardState.LEVEL), shards.options());
+        } catch (NotReadyException e) {
+            // A member was downgraded after it had answered. The shard's other work must continue.
+            Driver.LOG.log(Level.DEBUG, () -> shard.name() + " keeps its level: " + e.getMessage());
+        }
+    }
+
+    /** All members count, because a shard may move to any of them, and all of them read its state. */
+    private boolean allConfirm() {
+        List<Member> members = shards.node().glance(shards.clusterGroup()).members();
+        Optional<String> unconfirmed = levels.unconfirmed(members);
+        if (unconfirmed.isPresent()
+                && !Waits.left(shards.node().host(), warnAt).isPositive()
+                && warned.compareAndSet(false, true)) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0862 entities and workflows behave as in the previous release, because member '"
+                            + unconfirmed.get() + "' is absent or has not been upgraded: upgrade it, or remove it");
+        }
+        return !members.isEmpty() && unconfirmed.isEmpty();
+    }
+}
