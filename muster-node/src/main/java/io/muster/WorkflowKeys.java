@@ -22,6 +22,14 @@ final class WorkflowKeys {
                     ConfigKeys.Default.computed("1GiB with a store, otherwise the shard's previous value"),
                     "Size of the closed executions in one shard that does not count against `muster.shard.max-bytes`."),
             new ConfigKeys.Key(
+                    "muster.workflow.max-activities",
+                    ConfigKeys.Type.INTEGER,
+                    1,
+                    100_000,
+                    List.of(),
+                    ConfigKeys.Default.of("256"),
+                    "Activities that run on this node at once. One that waits for a Muster service does not count."),
+            new ConfigKeys.Key(
                     "muster.workflow.engine",
                     ConfigKeys.Type.CHOICE,
                     0,

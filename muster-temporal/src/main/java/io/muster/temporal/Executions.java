@@ -102,7 +102,7 @@ final class Executions {
                 Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
                 Instant.ofEpochMilli(
                         open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
-        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result()));
+        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), null));
     }
 
     private Condition open(DescribeWorkflowExecutionResponse response, Stored.Progress progress) {

@@ -105,7 +105,7 @@ final class Step {
     }
 
     Steps.Result result() {
-        return new Steps.Result(outcome, value, fault, attempts, time);
+        return new Steps.Result(outcome, value, fault, attempts, time, false);
     }
 
     HistoryEntry entry() {

@@ -95,6 +95,11 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     @Override
+    public Optional<Started> started(String type, String key) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Snapshot> find(String type, String key) {
         return executions.find(Stored.id(type, key)).map(Executions.Found::snapshot);
     }

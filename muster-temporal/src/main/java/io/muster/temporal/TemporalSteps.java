@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -245,7 +246,7 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public Result signal(String name, @Nullable Duration limit) {
+    public Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch) {
         return join(claim(Kind.SIGNAL, name, step -> {
             if (limit != null && !mailbox.has(name)) {
                 step.requestTimer(limit);
@@ -415,6 +416,21 @@ final class TemporalSteps implements Steps {
     public void status(String text) {
         check();
         status = text;
+    }
+
+    @Override
+    public void withdraw(int slot) {
+        check();
+    }
+
+    @Override
+    public void returned() {
+        check();
+    }
+
+    @Override
+    public @Nullable String cancelInsteadOfParking() {
+        return null;
     }
 
     @Override

@@ -39,7 +39,7 @@ public record HistoryEntry(
         RETRYING,
         /** It succeeded. */
         OK,
-        /** It failed. */
+        /** It failed, or a wait has set aside a signal of another type. */
         FAILED,
         /** No signal came in time. */
         TIMED_OUT,

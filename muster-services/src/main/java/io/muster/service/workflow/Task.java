@@ -15,6 +15,16 @@ public interface Task<T extends @Nullable Object> {
      * @throws ActivityFailedException if the last attempt at the activity failed
      * @throws ChildFailedException if the child did not complete
      * @throws CancelledException if the execution was cancelled meanwhile
+     * @throws TaskCancelledException if {@link #cancel} has ended this task
      */
     T join();
+
+    /**
+     * Gives up this task, without waiting. A timer ends, an activity starts no further attempt, and a child is asked to
+     * cancel. An attempt that has begun is not interrupted, so {@link #join} may still return a result. A task that has
+     * ended is unchanged.
+     */
+    default void cancel() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot be cancelled");
+    }
 }

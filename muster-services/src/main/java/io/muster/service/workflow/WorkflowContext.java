@@ -60,14 +60,15 @@ public interface WorkflowContext {
     Task<@Nullable Void> timer(Duration duration);
 
     /**
-     * Takes the oldest unread signal of a name, and waits for one if there is none.
+     * Takes the oldest unread signal of a name, and waits for one if there is none. A signal of another type is set
+     * aside: the history shows it, and the wait continues.
      *
      * @param <T> the type of the value
      * @param name the signal name
      * @param type the class of the value, or a sealed interface that permits it
      * @param limit the maximum time to wait
      * @return the value, or empty after the limit
-     * @throws io.muster.ServiceException if the value has another type; the signal is consumed
+     * @throws io.muster.ServiceException if the value has this type, but the class can no longer decode it
      */
     <T> Optional<T> receive(String name, Class<T> type, Duration limit);
 
@@ -111,7 +112,8 @@ public interface WorkflowContext {
             Class<? extends WorkflowCode<I, O>> type, I input);
 
     /**
-     * Waits until one of some tasks has ended, in any way. The others continue.
+     * Waits until one of some tasks has ended, in any way. The others continue, but an activity among them starts
+     * no further attempt once the code has ended.
      *
      * @param <T> the type of the tasks
      * @param tasks at least one task of this execution

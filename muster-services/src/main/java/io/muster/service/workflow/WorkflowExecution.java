@@ -58,7 +58,10 @@ public interface WorkflowExecution {
      */
     void signal(String name, Object value, @Nullable String idempotencyKey);
 
-    /** Asks the execution to cancel, without waiting. A repetition has no effect. A parked one must also be resumed. */
+    /**
+     * Asks the execution to cancel, without waiting. If the code has caught an earlier cancellation, it gets this one
+     * too. A parked execution runs the compensations that it had registered.
+     */
     void cancel();
 
     /**

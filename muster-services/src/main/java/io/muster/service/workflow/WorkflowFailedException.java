@@ -1,6 +1,7 @@
 package io.muster.service.workflow;
 
 import io.muster.ServiceException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown to a caller that asks for the result of an execution that ended without one. */
 public final class WorkflowFailedException extends ServiceException {
@@ -15,10 +16,23 @@ public final class WorkflowFailedException extends ServiceException {
      * @param info the closed execution
      */
     public WorkflowFailedException(WorkflowInfo info) {
+        this(info, null);
+    }
+
+    /**
+     * Creates the exception with a cause.
+     *
+     * @param info the closed execution
+     * @param cause stands for the exception that has failed the execution, or null
+     */
+    public WorkflowFailedException(WorkflowInfo info, @Nullable Throwable cause) {
         super(
                 "MUSTER-0885",
                 Reason.CLOSED,
                 "workflow " + info.type() + "/" + info.key() + " ended as " + info.state() + ": " + info.failure());
+        if (cause != null) {
+            initCause(cause);
+        }
         this.state = info.state();
     }
 

@@ -19,7 +19,7 @@ public class WorkflowFailure extends RuntimeException {
     }
 
     /**
-     * Creates a failure with a cause, which is not stored.
+     * Creates a failure with a cause. The execution keeps its type, its message and a part of its stack trace.
      *
      * @param message the reason, which the execution keeps
      * @param cause the cause

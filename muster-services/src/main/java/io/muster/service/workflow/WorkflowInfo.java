@@ -11,8 +11,10 @@ import java.time.Instant;
  * @param state its state
  * @param version the version that it runs with
  * @param status the latest text of {@link WorkflowContext#status}, or empty
- * @param waitingFor what it waits for or what stalls it, or empty
- * @param failure why it is parked or did not complete, or the latest failed attempt; otherwise empty
+ * @param waitingFor what it waits for or what stalls it; for a closed execution, the signals that it never read;
+ *     otherwise empty
+ * @param failure why it is parked or did not complete, or a failed attempt that no retry has made good;
+ *     otherwise empty
  * @param cancelRequested whether it was asked to cancel
  * @param steps the length of its journal
  * @param started the log time of its start

@@ -10,14 +10,17 @@ import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
+import io.muster.service.workflow.UncheckedArguments;
 import io.muster.service.workflow.WorkflowFailure;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A registered activity: its options, its codecs and its code. This class is thread-safe. */
@@ -31,6 +34,8 @@ public final class ActivityType {
     private final TypeCodec<Object> result;
     private final @Nullable Object placeholder;
     private final Body body;
+    private final ActivityExceptions exceptions;
+    private final boolean checksArguments;
 
     /** The application's code. */
     public interface Body {
@@ -52,6 +57,8 @@ public final class ActivityType {
         this.placeholder =
                 returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
         this.body = body;
+        this.exceptions = new ActivityExceptions(payloads, method);
+        this.checksArguments = !method.isAnnotationPresent(UncheckedArguments.class);
     }
 
     /** Returns the stored name. */
@@ -62,6 +69,34 @@ public final class ActivityType {
     /** Returns the options. */
     public ActivityOptions options() {
         return options;
+    }
+
+    /** Returns whether the journal records the arguments, and a replay must repeat them. */
+    public boolean checksArguments() {
+        return checksArguments;
+    }
+
+    /** Returns encoded arguments as text. */
+    public String print(Bytes encoded) {
+        String list = Arrays.deepToString(arguments.decode(encoded.array()));
+        return "(" + list.substring(1, list.length() - 1) + ")";
+    }
+
+    /** Returns the stored form of an exception that an attempt has thrown, with all details. */
+    public Fault fault(Throwable thrown) {
+        return exceptions.store(thrown);
+    }
+
+    /** Returns the failure of an attempt that has exceeded its timeout. */
+    public TimeoutException timedOut() {
+        TimeoutException late = new TimeoutException("the attempt did not finish within " + options.timeout());
+        // The frames would be the engine's.
+        late.setStackTrace(new StackTraceElement[0]);
+        return late;
+    }
+
+    ActivityExceptions exceptions() {
+        return exceptions;
     }
 
     /** Returns whether the calling thread runs workflow code, and must therefore use {@link #call}. */
@@ -94,7 +129,7 @@ public final class ActivityType {
 
     /** Returns the delay after some attempts since the start or resumption of a step, or empty if none follows. */
     public Optional<Duration> retryAfter(int used, Throwable failure) {
-        if (used > options.retries() || failure instanceof WorkflowFailure) {
+        if (used > options.retries() || StackTraces.unwrap(failure) instanceof WorkflowFailure) {
             return Optional.empty();
         }
         Duration first = options.delay();

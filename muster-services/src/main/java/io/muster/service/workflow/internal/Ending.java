@@ -6,8 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** How the code of a run has ended. */
 public sealed interface Ending {
-    /** The execution ends, with a result or with the text of its failure. */
-    record Closed(WorkflowState state, Bytes result, String failure) implements Ending {}
+    /** The execution ends, with a result or with the text of its failure. A failed one has its exception. */
+    record Closed(
+            WorkflowState state,
+            Bytes result,
+            String failure,
+            @Nullable Fault fault) implements Ending {}
 
     /** The execution continues with a new run. */
     record Continued(Bytes input) implements Ending {}

@@ -3,10 +3,12 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
+import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -54,6 +56,10 @@ public final class Payloads {
         return codecs.arguments(types, names, where);
     }
 
+    synchronized FailureCodec failures(Class<?> type) {
+        return codecs.failures(List.of(type), type.getSimpleName());
+    }
+
     private void check(Type type, String where) {
         List<CodecProblem> problems = codecs.problems(type, where);
         if (!problems.isEmpty()) {
@@ -86,24 +92,36 @@ public final class Payloads {
     Bytes signal(String name, Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Bytes encoded = encode("signal '" + name + "'", () -> signalCodec(type).encode(value));
-        return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded)));
+        return Bytes.of(SIGNALS.encode(new Signal(SignalTypes.sentAs(type), encoded)));
     }
 
     @SuppressWarnings("unchecked") // decoded by the codec of the type or of a subtype; Class.cast rejects primitives
     <T> T signal(String name, Class<T> type, Bytes bytes) {
         Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
-        Class<?> sent = variants(type)
-                .filter(variant -> variant.getSimpleName().equals(signal.type()))
-                .findFirst()
-                .orElse(type);
+        // A journal of command level 1 may hold a signal of another type, which its code has read as this one.
+        Class<?> sent = SignalTypes.named(signal.type(), type).orElse(type);
         String what = "signal '" + name + "' of type " + signal.type();
         return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
     }
 
-    private static Stream<Class<?>> variants(Class<?> type) {
-        return type.isSealed() && !type.isEnum()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(Payloads::variants)
-                : Stream.of(type);
+    /** Returns why a signal is not of the type that the code expects, or null if it is. */
+    @Nullable
+    String mismatch(Class<?> type, Bytes bytes) {
+        Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
+        if (SignalTypes.named(signal.type(), type).isPresent()
+                || (SignalTypes.convertible(signal.type(), type) && decodes(type, signal.value()))) {
+            return null;
+        }
+        return "the signal has the type " + Names.shown(signal.type(), 100) + ", and the code expects "
+                + type.getSimpleName();
+    }
+
+    private boolean decodes(Class<?> type, Bytes value) {
+        try {
+            return signalCodec(type).decode(value.array()) != null;
+        } catch (MalformedValueException outOfRange) {
+            return false;
+        }
     }
 
     private TypeCodec<Object> signalCodec(Class<?> type) {

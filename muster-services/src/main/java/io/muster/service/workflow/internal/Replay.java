@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowFailure;
@@ -20,19 +19,39 @@ final class Replay {
     }
 
     Ending run(WorkflowCode<?, ?> code, Bytes input) {
-        WorkflowThread.set(context);
+        context.enter();
+        try {
+            return end(code, input);
+        } finally {
+            context.leave();
+        }
+    }
+
+    private Ending end(WorkflowCode<?, ?> code, Bytes input) {
         try {
             return succeed(code, input);
         } catch (CancelledException e) {
-            return compensate(WorkflowState.CANCELLED, "cancelled");
-        } catch (WorkflowFailure e) {
-            return compensate(WorkflowState.FAILED, Fault.of(e).message());
-        } catch (RuntimeException e) {
-            return new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1);
+            return compensate(WorkflowState.CANCELLED, "cancelled", null);
         } catch (Exception e) {
-            return compensate(WorkflowState.FAILED, Fault.of(e).text());
-        } finally {
-            WorkflowThread.set(null);
+            Exception failure = context.failedStep(e);
+            if (failure instanceof RuntimeException && !(failure instanceof WorkflowFailure)) {
+                String cancelled = context.cancelInsteadOfParking();
+                return cancelled != null
+                        ? compensate(WorkflowState.CANCELLED, cancelled, null)
+                        : new Ending.Parked(
+                                "the code threw " + Fault.detailed(e).text(), e, -1);
+            }
+            Fault plain = Fault.of(failure);
+            return compensate(
+                    WorkflowState.FAILED,
+                    failure instanceof WorkflowFailure ? plain.message() : plain.text(),
+                    Fault.detailed(failure));
+        } catch (Error e) {
+            String cancelled = context.cancelInsteadOfParking();
+            if (cancelled == null) {
+                throw e;
+            }
+            return compensate(WorkflowState.CANCELLED, cancelled, null);
         }
     }
 
@@ -47,14 +66,15 @@ final class Replay {
         Bytes next = context.nextInput();
         Ending ending = next != null
                 ? new Ending.Continued(next)
-                : new Ending.Closed(WorkflowState.COMPLETED, type.encodeResult(result), "");
+                : new Ending.Closed(WorkflowState.COMPLETED, type.encodeResult(result), "", null);
+        context.returned();
         if (context.awaitActivities()) {
             throw new CancelledException();
         }
         return ending;
     }
 
-    private Ending compensate(WorkflowState state, String failure) {
+    private Ending compensate(WorkflowState state, String failure, @Nullable Fault fault) {
         context.beginCompensation();
         context.awaitActivities();
         for (var undo = context.nextCompensation(); undo != null; undo = context.nextCompensation()) {
@@ -63,11 +83,12 @@ final class Replay {
                 context.joinActivities();
             } catch (Exception e) {
                 return new Ending.Parked(
-                        "a compensation threw " + Fault.of(e).text() + "; it follows: " + failure,
+                        "a compensation threw "
+                                + Fault.of(context.failedStep(e)).text() + "; it follows: " + failure,
                         e,
                         context.slotOf(e));
             }
         }
-        return new Ending.Closed(state, Bytes.EMPTY, failure);
+        return new Ending.Closed(state, Bytes.EMPTY, failure, fault);
     }
 }

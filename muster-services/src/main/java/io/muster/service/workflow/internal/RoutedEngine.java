@@ -38,6 +38,11 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
+    public Optional<Started> started(String type, String key) {
+        return of(type, key).started(type, key);
+    }
+
+    @Override
     public Optional<Snapshot> find(String type, String key) {
         return builtIn.find(type, key).or(() -> external.find(type, key));
     }

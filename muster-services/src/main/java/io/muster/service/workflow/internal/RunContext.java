@@ -9,6 +9,7 @@ import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.ChildFailedException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.Task;
+import io.muster.service.workflow.TaskCancelledException;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowState;
@@ -16,11 +17,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -41,6 +46,12 @@ final class RunContext implements WorkflowContext {
     private final ArrayDeque<Action> compensations = new ArrayDeque<>();
     private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
     private final IdentityHashMap<Exception, Integer> failedCompensations = new IdentityHashMap<>();
+    /** The failed step behind each rebuilt exception of an activity. */
+    private final IdentityHashMap<Exception, ActivityFailedException> rebuilt = new IdentityHashMap<>();
+    /** The slots that lost an {@code any}, or that the code has cancelled. */
+    private final Set<Integer> unwanted = new HashSet<>();
+
+    private final CodeWatchdog.Watch watch;
     private Instant now;
     private boolean compensating;
     private @Nullable Bytes nextInput;
@@ -64,8 +75,20 @@ final class RunContext implements WorkflowContext {
         this.steps = steps;
         this.run = steps.run();
         this.now = run.started();
+        this.watch = catalog.monitor().watchdog().watch(type.name(), run.key());
         // The algorithm of this class is specified, so a newer JDK replays the same numbers.
         this.random = new Random(run.seed());
+    }
+
+    /** Marks this thread as the one that runs the code. */
+    void enter() {
+        WorkflowThread.set(this);
+        watch.start();
+    }
+
+    void leave() {
+        watch.close();
+        WorkflowThread.set(null);
     }
 
     @SuppressWarnings("ReferenceEquality") // contexts have identity
@@ -83,11 +106,20 @@ final class RunContext implements WorkflowContext {
     private <T> T engine(Supplier<T> call) {
         checkCaller();
         WorkflowThread.set(null);
+        watch.leaveCode();
         try {
             return call.get();
         } finally {
+            watch.enterCode();
             WorkflowThread.set(this);
         }
+    }
+
+    private void tell(Runnable call) {
+        var unused = engine(() -> {
+            call.run();
+            return true;
+        });
     }
 
     private Steps.Result await(Supplier<Steps.Result> wait) {
@@ -96,7 +128,7 @@ final class RunContext implements WorkflowContext {
             now = result.time();
         }
         if (result.outcome() == HistoryEntry.Outcome.CANCELLED) {
-            throw new CancelledException();
+            throw result.withdrawn() ? new TaskCancelledException() : new CancelledException();
         }
         return result;
     }
@@ -160,7 +192,8 @@ final class RunContext implements WorkflowContext {
 
     private <T> Optional<T> take(String name, Class<T> valueType, @Nullable Duration limit) {
         Names.check("signal", name);
-        Steps.Result result = await(() -> steps.signal(name, limit));
+        Steps.Result result = await(
+                () -> steps.signal(name, limit, value -> catalog.payloads().mismatch(valueType, value)));
         return result.outcome() == HistoryEntry.Outcome.OK
                 ? Optional.of(catalog.payloads().signal(name, valueType, result.value()))
                 : Optional.empty();
@@ -185,15 +218,37 @@ final class RunContext implements WorkflowContext {
             if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
                 return activity.result(result.value());
             }
-            var failure =
-                    new ActivityFailedException(activity.name(), fault.type(), fault.message(), result.attempts());
-            if (compensating) {
-                failedCompensations.put(failure, slot);
-            }
-            throw failure;
+            throw unchecked(failure(activity, fault, result.attempts(), slot));
         });
         unjoined.put(slot, task);
         return task;
+    }
+
+    /** Returns the activity's own exception if the code catches that, and otherwise the failure of the step. */
+    private Exception failure(ActivityType activity, Fault fault, int attempts, int slot) {
+        var failure = new ActivityFailedException(activity.name(), fault.type(), fault.message(), attempts);
+        failure.initCause(fault.recorded());
+        Exception own = activity.exceptions().expected(fault);
+        if (own != null) {
+            rebuilt.put(own, failure);
+        }
+        Exception thrown = own != null ? own : failure;
+        if (compensating) {
+            failedCompensations.put(thrown, slot);
+        }
+        return thrown;
+    }
+
+    /** Throws a checked exception through frames that cannot declare it. The activity's method does declare it. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> RuntimeException unchecked(Exception failure) throws E {
+        throw (E) failure;
+    }
+
+    /** Returns the failed step if an exception is an activity's own that the code threw again, or else the argument. */
+    Exception failedStep(Exception thrown) {
+        ActivityFailedException step = rebuilt.get(thrown);
+        return step != null ? step : thrown;
     }
 
     @Override
@@ -244,7 +299,10 @@ final class RunContext implements WorkflowContext {
         return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
             Fault fault = result.fault();
             if (fault != null) {
-                throw new ChildFailedException(child.name(), WorkflowState.valueOf(fault.type()), fault.message());
+                var failure =
+                        new ChildFailedException(child.name(), WorkflowState.valueOf(fault.type()), fault.message());
+                failure.initCause(fault.cause() == null ? null : fault.cause().recorded());
+                throw failure;
             }
             return child.result(result.value());
         });
@@ -259,7 +317,9 @@ final class RunContext implements WorkflowContext {
             throw Refusals.misuse("any needs at least one task, and only tasks of this run");
         }
         Steps.Result first = await(() -> steps.any(slots));
-        return tasks.get(slots.indexOf(Payloads.slots(first.value())[0]));
+        int winner = Payloads.slots(first.value())[0];
+        slots.stream().filter(slot -> slot != winner).forEach(unwanted::add);
+        return tasks.get(slots.indexOf(winner));
     }
 
     @Override
@@ -284,27 +344,54 @@ final class RunContext implements WorkflowContext {
         return nextInput;
     }
 
+    void returned() {
+        tell(steps::returned);
+    }
+
+    /** Returns the failure text if the execution was cancelled while parked, and must compensate now. */
+    @Nullable
+    String cancelInsteadOfParking() {
+        captured = null;
+        String cancelled = engine(() -> Optional.ofNullable(steps.cancelInsteadOfParking()))
+                .orElse(null);
+        if (cancelled != null) {
+            unjoined.clear();
+        }
+        return cancelled;
+    }
+
     /** Waits for the activities that the code did not join, and returns whether a cancellation ended one. */
     boolean awaitActivities() {
+        withdraw(unjoined.keySet().stream().filter(unwanted::contains).toList());
         while (!unjoined.isEmpty()) {
             int slot = unjoined.pollFirstEntry().getKey();
-            if (engine(() -> steps.join(slot)).outcome() == HistoryEntry.Outcome.CANCELLED && !compensating) {
+            Steps.Result result = engine(() -> steps.join(slot));
+            if (result.outcome() == HistoryEntry.Outcome.CANCELLED && !result.withdrawn() && !compensating) {
                 return true;
             }
         }
         return false;
     }
 
+    private void withdraw(Collection<Integer> slots) {
+        slots.forEach(slot -> tell(() -> steps.withdraw(slot)));
+    }
+
     /** Waits for the activities that a compensation did not join, and then throws the first failure among them. */
     void joinActivities() {
-        List<Task<?>> started = List.copyOf(unjoined.values());
+        List<Task<?>> started = unjoined.entrySet().stream()
+                .filter(task -> !unwanted.contains(task.getKey()))
+                .<Task<?>>map(Map.Entry::getValue)
+                .toList();
         awaitActivities();
         started.forEach(Task::join);
     }
 
+    /** No activity that the code has started gets another attempt, because its effect would have to be undone. */
     void beginCompensation() {
         compensating = true;
-        steps.shield();
+        tell(steps::shield);
+        unwanted.addAll(unjoined.keySet());
     }
 
     @Nullable
@@ -335,6 +422,12 @@ final class RunContext implements WorkflowContext {
                 var unused = decoder.apply(result);
                 return null;
             });
+        }
+
+        @Override
+        public void cancel() {
+            unwanted.add(slot);
+            withdraw(List.of(slot));
         }
 
         @Override

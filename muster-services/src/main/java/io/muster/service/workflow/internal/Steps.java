@@ -5,6 +5,7 @@ import io.muster.service.workflow.HistoryEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * code happen here. A step is named by its slot, which counts the calls that add one.
  *
  * <p>Any method may throw an {@link Error} to unwind the thread; all later calls must then throw it too. Until {@link
- * #shield}, a cancellation is delivered once: as a {@code CancelledException} from a call that would add a step, or
+ * #shield}, each cancellation is delivered once: as a {@code CancelledException} from a call that would add a step, or
  * as the outcome {@code CANCELLED} of a wait. It never takes the place of an activity that may have begun.
  */
 public interface Steps {
@@ -35,13 +36,15 @@ public interface Steps {
      * @param fault the failure; for a child its type is the name of a {@code WorkflowState}
      * @param attempts the number of attempts at an activity
      * @param time the engine's time of the end
+     * @param withdrawn whether {@link #withdraw}, and not a cancellation of the execution, has ended it
      */
     record Result(
             HistoryEntry.Outcome outcome,
             Bytes value,
             @Nullable Fault fault,
             int attempts,
-            Instant time) {}
+            Instant time,
+            boolean withdrawn) {}
 
     /** Returns the identity of this run. */
     Run run();
@@ -61,8 +64,29 @@ public interface Steps {
     /** Starts a timer and waits for it. */
     Result sleep(Duration duration);
 
-    /** Waits for the oldest unread signal of a name, with or without a limit. */
-    Result signal(String name, @Nullable Duration limit);
+    /**
+     * Waits for the oldest unread signal of a name, with or without a limit. A signal for which {@code mismatch} gives
+     * a reason is set aside in a slot of its own, unless an earlier release has already passed it to the code.
+     */
+    Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch);
+
+    /**
+     * Gives up a step without waiting: a timer or a back-off ends, an activity starts no further attempt, and a child
+     * is asked to cancel. An attempt that may have begun gets its outcome. Every replay repeats the call.
+     */
+    void withdraw(int slot);
+
+    /** Tells that the code has returned. The engine unwinds the thread if the run must not end here. */
+    void returned();
+
+    /**
+     * Asks whether a run that would be parked must compensate instead, because it was cancelled. If so, the engine
+     * gives up all open steps, and takes calls again even if it had unwound the thread in order to park.
+     *
+     * @return the failure text of the cancelled execution, or null to park it or to let the error pass
+     */
+    @Nullable
+    String cancelInsteadOfParking();
 
     /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots slot} of the winner. */
     Result any(List<Integer> slots);

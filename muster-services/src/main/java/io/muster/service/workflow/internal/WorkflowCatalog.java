@@ -14,6 +14,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +39,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final Map<Class<?>, WorkflowType> byClass = new ConcurrentHashMap<>();
     private final Map<String, ActivityType> activities = new ConcurrentHashMap<>();
     private final List<Consumer<WorkflowParked>> listeners = new CopyOnWriteArrayList<>();
+    private final Set<Class<?>> implementations = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable WorkflowMonitor monitor;
     private volatile boolean held;
     private volatile boolean complete;
 
@@ -45,6 +49,25 @@ public final class WorkflowCatalog implements WorkflowRegistry {
 
     Payloads payloads() {
         return payloads;
+    }
+
+    /** Sets the monitor of the started node, before any engine runs code. */
+    public void attach(WorkflowMonitor started) {
+        monitor = started;
+    }
+
+    /** Returns the monitor of the started node. */
+    public WorkflowMonitor monitor() {
+        return Objects.requireNonNull(monitor, "the workflows have not started");
+    }
+
+    /** Names classes that workflow code may reach through their supertypes, so that fingerprints cover them. */
+    public void addImplementations(Collection<Class<?>> classes) {
+        implementations.addAll(classes);
+    }
+
+    Set<Class<?>> implementations() {
+        return implementations;
     }
 
     /** Keeps the engine from running code while callers can already start executions, or ends the registration. */
@@ -119,7 +142,15 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     @Override
     public <W extends WorkflowCode<?, ?>> void register(
             Class<W> type, WorkflowOptions options, Supplier<? extends W> instances) {
-        add(type, options, replay -> replay.apply(instances.get()));
+        AtomicBoolean inspected = new AtomicBoolean();
+        add(type, options, replay -> {
+            W code = instances.get();
+            if (!inspected.get()) {
+                require(type).addCollaborators(CodeFingerprint.collaborators(code));
+                inspected.set(true);
+            }
+            return replay.apply(code);
+        });
     }
 
     @Override

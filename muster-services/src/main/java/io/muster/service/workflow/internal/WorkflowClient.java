@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.ServiceException;
+import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.WorkflowThread;
@@ -43,8 +45,21 @@ public final class WorkflowClient implements Workflows {
     public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
             Class<? extends WorkflowCode<I, O>> type, String key, I input) {
         WorkflowType workflow = catalog.require(type);
-        String runId = engine().start(workflow, Names.check("workflow execution", key), workflow.encodeInput(input));
-        return new Handle<>(workflow, key, runId);
+        WorkflowEngine target = engine();
+        Names.check("workflow execution", key);
+        Bytes encoded = workflow.encodeInput(input);
+        try {
+            return new Handle<>(workflow, key, target.start(workflow, key, encoded));
+        } catch (ServiceException refused) {
+            if (refused.reason() != ServiceException.Reason.CONFLICT) {
+                throw refused;
+            }
+            // Engines compare bytes, and those of an equal input change when its class gains a field.
+            return target.started(workflow.name(), key)
+                    .filter(first -> workflow.sameInput(first.input(), encoded))
+                    .map(first -> new Handle<O>(workflow, key, first.runId()))
+                    .orElseThrow(() -> refused);
+        }
     }
 
     @Override
@@ -115,7 +130,7 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public WorkflowInfo await(Duration limit) throws InterruptedException {
-            return engine().await(type, key, limit).info();
+            return Blocking.during(() -> engine().await(type, key, limit)).info();
         }
 
         @Override
@@ -172,7 +187,7 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public O join(Duration limit) throws InterruptedException, TimeoutException {
-            WorkflowEngine.Snapshot found = engine().await(type(), key(), limit);
+            WorkflowEngine.Snapshot found = Blocking.during(() -> engine().await(type(), key(), limit));
             WorkflowInfo info = found.info();
             if (!info.state().closed()) {
                 String cause = info.state() == WorkflowState.PARKED ? info.failure() : info.waitingFor();
@@ -185,7 +200,8 @@ public final class WorkflowClient implements Workflows {
         @SuppressWarnings({"unchecked", "NullAway"}) // decoded by the codec of O, which decides about null
         private O result(WorkflowEngine.Snapshot closed) {
             if (closed.info().state() != WorkflowState.COMPLETED) {
-                throw new WorkflowFailedException(closed.info());
+                Fault fault = closed.fault();
+                throw new WorkflowFailedException(closed.info(), fault == null ? null : fault.recorded());
             }
             return (O) workflow.result(closed.result());
         }

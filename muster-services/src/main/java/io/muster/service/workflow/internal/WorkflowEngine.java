@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
@@ -27,11 +28,26 @@ public interface WorkflowEngine {
      *
      * @param info its description
      * @param result its encoded result, if it has completed
+     * @param fault the exception that has failed it, or null
      */
-    record Snapshot(WorkflowInfo info, Bytes result) {}
+    record Snapshot(
+            WorkflowInfo info,
+            Bytes result,
+            @Added(level = 2) @Nullable Fault fault) {}
+
+    /**
+     * How an execution was started.
+     *
+     * @param runId its id
+     * @param input its first input
+     */
+    record Started(String runId, Bytes input) {}
 
     /** Starts an execution unless one with the same key and input exists, and returns its run id. */
     String start(WorkflowType type, String key, Bytes input);
+
+    /** Returns how an execution was started, or empty if the engine no longer has its input. */
+    Optional<Started> started(String type, String key);
 
     /** Returns an execution, as of a moment after the call. */
     Optional<Snapshot> find(String type, String key);
@@ -57,7 +73,7 @@ public interface WorkflowEngine {
     /** Returns a page of executions. */
     WorkflowPage list(WorkflowQuery query);
 
-    /** Replays the open executions without effects, and returns those that do not match. */
+    /** Replays the open executions without effects, and returns those that do not match or draw a warning. */
     List<WorkflowMismatch> verify();
 
     /** Returns why this node must not report that it is ready, or empty. */

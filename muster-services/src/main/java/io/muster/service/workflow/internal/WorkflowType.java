@@ -1,13 +1,17 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +23,9 @@ public final class WorkflowType {
     private final TypeCodec<Object> input;
     private final TypeCodec<Object> result;
     private final Instances instances;
+    private final Class<?> type;
+    private final Set<Class<?>> collaborators = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Long fingerprint;
 
     /** Provides the application's code for one replay. */
     public interface Instances {
@@ -37,6 +44,7 @@ public final class WorkflowType {
         this.input = catalog.payloads().codec(types[0], "the input of " + type.getSimpleName() + ".run");
         this.result = catalog.payloads().codec(types[1], "the result of " + type.getSimpleName() + ".run");
         this.instances = instances;
+        this.type = type;
     }
 
     /** Returns the type arguments that a type gives to {@link WorkflowCode}, or none. */
@@ -65,6 +73,40 @@ public final class WorkflowType {
     /** Returns the options. */
     public WorkflowOptions options() {
         return options;
+    }
+
+    /** Returns a number that changes with the version, and with any class that the code can reach. */
+    public long fingerprint() {
+        Long known = fingerprint;
+        return known != null ? known : computeFingerprint();
+    }
+
+    private synchronized long computeFingerprint() {
+        Long known = fingerprint;
+        if (known == null) {
+            addCollaborators(catalog.implementations());
+            known = 31 * CodeFingerprint.of(type, collaborators) + options.version();
+            fingerprint = known;
+        }
+        return known;
+    }
+
+    void addCollaborators(Collection<Class<?>> classes) {
+        collaborators.addAll(classes);
+    }
+
+    /** Returns an encoded input as text. */
+    public String print(Bytes encoded) {
+        return "(" + input(encoded) + ")";
+    }
+
+    /** Returns whether two encoded inputs are equal values of today's input class. */
+    boolean sameInput(Bytes one, Bytes other) {
+        try {
+            return input.digest(input.decode(one.array())) == input.digest(input.decode(other.array()));
+        } catch (MalformedValueException e) {
+            return false;
+        }
     }
 
     /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */

@@ -8,13 +8,14 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.WorkflowFailure;
+import io.muster.service.workflow.internal.ActivitySlots;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.spi.Tracer;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class ActivityRun {
     /** How long interrupted code has to return before its attempt fails without it. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    private static final Duration NOTABLE_WAIT = Duration.ofMillis(500);
     private static final Duration FIRST_STALL = Duration.ofMillis(50);
     private static final Duration LONGEST_STALL = Duration.ofSeconds(2);
 
@@ -37,9 +39,8 @@ final class ActivityRun {
     private final RunWriter writer;
     private final Wakeup wakeup;
     private final ActivityType type;
-    private final int slot;
+    private final Step step;
     private final Attempt attempt;
-    private final int forgiven;
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean finished;
     /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
@@ -48,22 +49,39 @@ final class ActivityRun {
     private long deadline;
     private boolean timedOut;
 
-    ActivityRun(
-            JournalWorker worker,
-            RunWriter writer,
-            Wakeup wakeup,
-            ActivityType type,
+    /** When the attempt began to wait for a slot, or null. */
+    private volatile @Nullable Long queuedAt;
+
+    /**
+     * The step that an attempt belongs to.
+     *
+     * @param serial the number of its run
+     * @param slot its position in the journal
+     * @param type its activity
+     * @param arguments what the journal keeps of its arguments, or null
+     * @param forgiven its attempts before the latest resumption
+     */
+    record Step(
+            long serial,
             int slot,
-            Attempt attempt,
-            int forgiven) {
+            ActivityType type,
+            @Nullable RecordedArguments arguments,
+            int forgiven) {}
+
+    ActivityRun(JournalWorker worker, RunWriter writer, Wakeup wakeup, Step step, Attempt attempt) {
         this.worker = worker;
         this.host = worker.leader().node().host();
         this.writer = writer;
         this.wakeup = wakeup;
-        this.type = type;
-        this.slot = slot;
+        this.type = step.type();
+        this.step = step;
         this.attempt = attempt;
-        this.forgiven = forgiven;
+    }
+
+    /** Returns whether the attempt has waited for a slot long enough for an operator to wonder. */
+    boolean waitsForSlot() {
+        Long since = queuedAt;
+        return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
     }
 
     boolean finished() {
@@ -94,8 +112,10 @@ final class ActivityRun {
     }
 
     private SqlSteps.Result once(Bytes arguments, String trace) throws InterruptedException {
-        ActivityPermits permits = worker.engine().permits();
-        permits.acquire();
+        ActivitySlots slots = worker.engine().catalog().monitor().slots();
+        queuedAt = host.nanoTime();
+        ActivitySlots.Slot slot = slots.acquire(blocked -> worker.blocked(step.serial(), blocked));
+        queuedAt = null;
         try {
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
@@ -120,7 +140,7 @@ final class ActivityRun {
             }
             return result;
         } finally {
-            permits.release();
+            slot.close();
         }
     }
 
@@ -129,12 +149,12 @@ final class ActivityRun {
             if (!type.options().sql()) {
                 return new SqlSteps.Committed(type.attempt(arguments, attempt));
             }
-            SqlSteps.Step step = new SqlSteps.Step(
+            SqlSteps.Step sqlStep = new SqlSteps.Step(
                     worker.leader().shard().name(),
                     attempt.token(),
                     SQL_PREFIX + attempt.key(),
                     type.options().timeout());
-            return worker.engine().sql().run(step, connection -> type.attempt(arguments, attempt.with(connection)));
+            return worker.engine().sql().run(sqlStep, connection -> type.attempt(arguments, attempt.with(connection)));
         } catch (Exception e) {
             return new SqlSteps.Failed(e);
         } catch (Error e) {
@@ -146,7 +166,8 @@ final class ActivityRun {
     }
 
     private boolean enter() {
-        if (!worker.leader().active()) {
+        // An attempt that has waited for a slot must not begin while its node stops.
+        if (!worker.leader().active() || worker.leader().stopping()) {
             return false;
         }
         synchronized (this) {
@@ -163,8 +184,7 @@ final class ActivityRun {
     }
 
     private SqlSteps.Failed timeout() {
-        return new SqlSteps.Failed(new TimeoutException(
-                "the attempt did not finish within " + type.options().timeout()));
+        return new SqlSteps.Failed(type.timedOut());
     }
 
     /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
@@ -215,22 +235,23 @@ final class ActivityRun {
 
     private void write(SqlSteps.Result result) throws InterruptedException {
         Throwable cause = result instanceof SqlSteps.Failed failed ? failed.cause() : null;
-        long retryAfter = cause == null
-                ? -1
-                : type.retryAfter(attempt.attempt() - forgiven, cause)
-                        .map(Duration::toMillis)
-                        .orElse(-1L);
+        if (cause != null && worker.leader().stopping()) {
+            // The shutdown may have caused it, so the next leader repeats the attempt.
+            return;
+        }
+        Optional<Duration> retry =
+                cause == null ? Optional.empty() : type.retryAfter(attempt.attempt() - step.forgiven(), cause);
         writer.write(new JournalCommand.Attempted(
-                slot,
+                step.slot(),
                 type.name(),
                 attempt.attempt(),
                 result instanceof SqlSteps.Committed committed ? committed.result() : Bytes.EMPTY,
-                cause == null ? null : Fault.of(cause),
-                retryAfter));
+                cause == null ? null : type.fault(cause),
+                retry.map(Duration::toMillis).orElse(-1L),
+                step.arguments()));
         worker.engine().telemetry().attempted(type, cause == null);
         if (cause != null) {
-            Driver.LOG.log(
-                    Level.DEBUG, () -> "activity " + type.name() + " of " + attempt.workflowKey() + " failed", cause);
+            worker.engine().catalog().monitor().attemptFailed(type, attempt, cause, retry);
         }
     }
 }

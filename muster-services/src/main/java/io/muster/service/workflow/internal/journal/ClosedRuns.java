@@ -55,7 +55,7 @@ final class ClosedRuns extends Rows {
     private long indexBytes;
     private long bodyBytes;
 
-    /** The stored form of an execution; {@code journal} tells that its body has steps. */
+    /** The stored form of an execution; {@code journal} tells that its body has steps or details to drop. */
     record Row(RunKey key, WorkflowState state, long expires, boolean journal, Bytes body) {}
 
     /** What the heap holds of a row: {@code body} is null if the body is the blob. */
@@ -138,7 +138,8 @@ final class ClosedRuns extends Rows {
     void add(RunKey key, JournalTables.Copy copy) {
         Execution run = copy.execution();
         long expires = run.updated() + run.origin().spec().retention();
-        add(new Row(key, run.state(), expires, !copy.slots().isEmpty(), Bytes.of(BODIES.encode(copy))));
+        add(new Row(
+                key, run.state(), expires, !copy.slots().isEmpty() || run.hasDetails(), Bytes.of(BODIES.encode(copy))));
     }
 
     private void add(Row row) {
@@ -200,7 +201,7 @@ final class ClosedRuns extends Rows {
         long before = bodyBytes;
         Execution run = copy(entry).execution();
         remove(entry);
-        add(entry.key(), new JournalTables.Copy(run, Map.of()));
+        add(entry.key(), new JournalTables.Copy(run.withoutDetails(), Map.of()));
         return before - bodyBytes;
     }
 

@@ -3,20 +3,57 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.WorkflowType;
 import org.jspecify.annotations.Nullable;
 
 /** Replays a copy of a journal without effects, up to the first step that would need one. */
 final class DrySteps extends ReplaySteps {
     private final JournalTables.Copy journal;
 
-    DrySteps(RunKey key, JournalTables.Copy journal) {
-        super(key, journal.execution().origin());
+    private @Nullable String warning;
+
+    DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
+        super(workflow, key, journal.execution().origin());
         this.journal = journal;
     }
 
+    /** Returns the first difference that does not park the run, or null. */
+    @Nullable
+    String warning() {
+        return warning;
+    }
+
     @Override
-    int length() {
-        return journal.execution().length();
+    Execution execution() {
+        return journal.execution();
+    }
+
+    @Override
+    boolean atLevel2() {
+        return true;
+    }
+
+    @Override
+    void warn(String difference) {
+        warning = warning != null ? warning : difference;
+    }
+
+    @Override
+    void setAside(int slot, String signal, String reason) {
+        throw suspend();
+    }
+
+    @Override
+    void cutAt(int calls) {
+        throw suspend();
+    }
+
+    @Override
+    void compensating() {}
+
+    @Override
+    public void withdraw(int slot) {
+        check();
     }
 
     @Override

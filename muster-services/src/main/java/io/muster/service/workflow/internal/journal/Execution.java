@@ -1,7 +1,9 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Fault;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param token the shard's token at the latest progress; under another token the run is inherited
  * @param updated the log time of the latest change
  * @param status the code's status text
- * @param stall why a running execution makes no progress, or empty
+ * @param stall why a running execution makes no progress, or which signals a closed one never read; or empty
  * @param failure the latest failure, or empty
  * @param retry the slot that a resumption tries again, or -1
  * @param result the result of a completed execution
+ * @param details the estimated size of the journal's arguments and stack traces
+ * @param compensating whether the journal has a step of a compensation
+ * @param cut where a cancellation has cut off the code of a parked run, or null
+ * @param fault the exception that has failed the execution, or null
+ * @param firstInput the input that the execution was started with, once {@code origin} no longer has it; or null
  */
 record Execution(
         Origin origin,
@@ -34,12 +41,31 @@ record Execution(
         String stall,
         String failure,
         int retry,
-        Bytes result) {
+        Bytes result,
+        @Added(level = 2) long details,
+        @Added(level = 2) boolean compensating,
+        @Added(level = 2) @Nullable Cut cut,
+        @Added(level = 2) @Nullable Fault fault,
+        @Added(level = 2) @Nullable Bytes firstInput) {
     enum Cancel {
         NONE,
         REQUESTED,
-        DELIVERED
+        DELIVERED,
+        /** Requested while the run was parked: if the code stops again, it compensates from there. */
+        FORCED;
+
+        boolean pending() {
+            return this == REQUESTED || this == FORCED;
+        }
     }
+
+    /**
+     * The end of the code's own steps in a run that was cancelled while parked.
+     *
+     * @param from the number of calls that the code had made
+     * @param slot the slot of the cancellation, which the compensations follow
+     */
+    record Cut(int from, int slot) {}
 
     /** What a cancellation does to a wait. */
     enum Mode {
@@ -53,6 +79,61 @@ record Execution(
 
     record Await(int slot, Mode mode) {}
 
+    static Execution started(Origin origin) {
+        return new Execution(
+                origin,
+                WorkflowState.RUNNING,
+                Cancel.NONE,
+                null,
+                0,
+                0,
+                origin.token(),
+                origin.started(),
+                "",
+                "",
+                "",
+                -1,
+                Bytes.EMPTY,
+                0,
+                false,
+                null,
+                null,
+                null);
+    }
+
+    /** Returns whether a closed execution keeps more than a full shard can afford. */
+    boolean hasDetails() {
+        return fault != null || firstInput != null;
+    }
+
+    Execution withoutDetails() {
+        return new Execution(
+                origin,
+                state,
+                cancel,
+                await,
+                length,
+                bytes,
+                token,
+                updated,
+                status,
+                stall,
+                failure,
+                retry,
+                result,
+                details,
+                compensating,
+                cut,
+                null,
+                null);
+    }
+
+    /** Returns the input that the execution was started with, or null if it is no longer kept. */
+    @Nullable
+    Bytes startedWith() {
+        return origin.generation() == 0 && !state.closed() ? origin.spec().input() : firstInput;
+    }
+
     long serial() {
         return origin.serial();
     }
@@ -65,6 +146,7 @@ record Execution(
                 + status.length()
                 + stall.length()
                 + failure.length()
-                + result.size();
+                + result.size()
+                + (firstInput == null ? 0 : firstInput.size());
     }
 }

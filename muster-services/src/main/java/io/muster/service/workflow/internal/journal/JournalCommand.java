@@ -1,9 +1,11 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.RecordedArguments;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of the workflow part of a shard. Times are in milliseconds. */
@@ -31,10 +33,23 @@ sealed interface JournalCommand {
             long serial, int slot, Bytes result, @Nullable Fault fault) implements JournalCommand {}
 
     /** A command of the leader that replays a run. It carries the status text if that has changed. */
-    record Advance(long serial, @Nullable String status, Progress progress) implements JournalCommand {}
+    record Advance(
+            long serial,
+            @Nullable String status,
+            Progress progress,
+            @Added(level = 2) boolean compensating) implements JournalCommand {
+        Advance(long serial, @Nullable String status, Progress progress) {
+            this(serial, status, progress, false);
+        }
+    }
 
     /** What a run has done. */
-    sealed interface Progress {}
+    sealed interface Progress {
+        /** Returns the form that command level 1 has, which is also the smallest. */
+        default Progress withoutDetails() {
+            return this;
+        }
+    }
 
     /** The outcome of an attempt at an activity; {@code retryAfter} is -1 if no attempt follows. */
     record Attempted(
@@ -43,7 +58,27 @@ sealed interface JournalCommand {
             int attempt,
             Bytes result,
             @Nullable Fault fault,
-            long retryAfter) implements Progress {}
+            long retryAfter,
+            @Added(level = 2) @Nullable RecordedArguments arguments)
+            implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new Attempted(
+                    slot, name, attempt, result, fault == null ? null : fault.withoutDetails(), retryAfter, null);
+        }
+    }
+
+    /** Ends a timer or the retries of an activity, or asks a child to cancel. */
+    @Added(level = 2)
+    record Withdraw(int slot) implements Progress {}
+
+    /** Fails a wait whose signal has another type than the code expects. */
+    @Added(level = 2)
+    record SetAside(int slot, String reason) implements Progress {}
+
+    /** Gives up the open steps of a cancelled run whose code has stopped before the call number {@code from}. */
+    @Added(level = 2)
+    record CancelParked(int from) implements Progress {}
 
     /** Adds a timer, a wait for a signal or for any step, or a cancellation; {@code limit} is -1 for none. */
     record Schedule(
@@ -54,7 +89,16 @@ sealed interface JournalCommand {
             long limit,
             @Nullable Wait then) implements Progress {}
 
-    record StartChild(int slot, String type, Origin.Spec spec) implements Progress {}
+    record StartChild(
+            int slot,
+            String type,
+            Origin.Spec spec,
+            @Added(level = 2) @Nullable RecordedArguments arguments) implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new StartChild(slot, type, spec, null);
+        }
+    }
 
     /** The code waits for a slot; {@code busy} tells that activities run meanwhile. */
     record Wait(int slot, Execution.Mode mode, boolean busy) implements Progress {}
@@ -64,7 +108,16 @@ sealed interface JournalCommand {
 
     record Park(String reason, int retry) implements Progress {}
 
-    record End(WorkflowState state, Bytes result, String failure) implements Progress {}
+    record End(
+            WorkflowState state,
+            Bytes result,
+            String failure,
+            @Added(level = 2) @Nullable Fault fault) implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new End(state, result, failure, null);
+        }
+    }
 
     record Continue(Origin.Spec spec) implements Progress {}
 }

@@ -44,7 +44,6 @@ final class JournalEngine implements WorkflowEngine {
     private final PartClient<JournalState, JournalCommand, JournalReply> client;
     private final WorkflowCatalog catalog;
     private final SqlSteps sql;
-    private final ActivityPermits permits;
     private final WorkflowTelemetry telemetry;
     private final Verifier verifier;
 
@@ -53,7 +52,6 @@ final class JournalEngine implements WorkflowEngine {
         this.client = client;
         this.catalog = catalog;
         this.sql = sql;
-        this.permits = new ActivityPermits(client.node().host());
         this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
         this.verifier = new Verifier(this, client.node());
         JournalQueries.ALL.forEach(client::serve);
@@ -65,10 +63,6 @@ final class JournalEngine implements WorkflowEngine {
 
     SqlSteps sql() {
         return sql;
-    }
-
-    ActivityPermits permits() {
-        return permits;
     }
 
     WorkflowTelemetry telemetry() {
@@ -153,6 +147,15 @@ final class JournalEngine implements WorkflowEngine {
                 Objects.requireNonNull(call(key, shard, start, client.options()).runId());
         telemetry.linkStart(key, runId);
         return runId.toString();
+    }
+
+    @Override
+    public Optional<Started> started(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        return Optional.ofNullable(read(shard(key), Consistency.LINEARIZABLE, JournalQueries.COPY, key))
+                .map(JournalTables.Copy::execution)
+                .flatMap(run -> Optional.ofNullable(run.startedWith())
+                        .map(input -> new Started(run.origin().runId().toString(), input)));
     }
 
     @Override

@@ -103,22 +103,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         long token = context.token();
         Origin origin =
                 new Origin(tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, now, token, parent);
-        tables.executions.put(
-                start.key(),
-                new Execution(
-                        origin,
-                        WorkflowState.RUNNING,
-                        Execution.Cancel.NONE,
-                        null,
-                        0,
-                        0,
-                        token,
-                        now,
-                        "",
-                        "",
-                        "",
-                        -1,
-                        Bytes.EMPTY));
+        tables.executions.put(start.key(), Execution.started(origin));
         context.wakeWorker(new Notice.Ready(origin.serial()));
         context.wakeWorker(new Notice.Started(start.key().type()));
         return new JournalReply(JournalReply.Status.OK, runId);

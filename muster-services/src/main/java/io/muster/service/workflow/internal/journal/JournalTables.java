@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class JournalTables {
     static final int SLOTS_MAX = 10_000;
     static final long BYTES_MAX = 4L << 20;
+    /** Beyond this size of its arguments and stack traces, a journal keeps only what replays depend on. */
+    static final long DETAILS_MAX = 1L << 20;
+
     static final int SIGNALS_MAX = WorkflowEngine.SIGNALS_MAX;
 
     /** The timer for the closed execution that expires first. No run has the serial 0. */
@@ -64,7 +67,7 @@ final class JournalTables {
         closed = new ClosedRuns(store, tables.shard().name(), allowance);
         tables.add("closed", closed, closed::weight);
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
-        slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight());
+        slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight() + row.detailWeight());
         signals = tables.table(
                 "signals",
                 SignalKey.class,
@@ -256,7 +259,7 @@ final class JournalTables {
 
     WorkflowEngine.@Nullable Snapshot snapshot(RunKey key) {
         Execution run = find(key);
-        return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result());
+        return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result(), run.fault());
     }
 
     private WorkflowInfo info(RunKey key, Execution run) {

@@ -10,6 +10,7 @@ import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -30,6 +31,8 @@ final class JournalWorker implements PartWorker {
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final Map<Long, Wakeup> live = new HashMap<>();
     private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
+    /** For each run, how many of its activities wait for a service. Such a run may be waiting for a queued one. */
+    private final Map<Long, Integer> blocked = new HashMap<>();
 
     private record Found(RunKey key, Execution execution) {}
 
@@ -53,12 +56,28 @@ final class JournalWorker implements PartWorker {
         switch ((Notice) notice) {
             case Notice.Ready ready -> offer(ready.serial());
             case Notice.Started started -> engine.telemetry().started(started.type());
-            case Notice.Closed closed -> engine.telemetry().closed(closed.type(), closed.state());
+            case Notice.Closed closed -> report(closed);
+            case Notice.CancelledAgain again ->
+                engine.catalog()
+                        .monitor()
+                        .cancelledAgain(again.key().type(), again.key().key());
             case Notice.Large large ->
                 Driver.LOG.log(
                         Level.WARNING,
                         "MUSTER-0888 the journal of workflow " + large.key() + " is half full; it is parked at "
                                 + JournalTables.SLOTS_MAX + " steps or 4 MiB. Call continueAsNew");
+        }
+    }
+
+    private void report(Notice.Closed closed) {
+        RunKey key = closed.key();
+        WorkflowMonitor monitor = engine.catalog().monitor();
+        engine.telemetry().closed(key.type(), closed.state());
+        if (closed.state() == WorkflowState.FAILED) {
+            monitor.executionFailed(key.type(), key.key(), closed.failure(), closed.fault());
+        }
+        if (!closed.unread().isEmpty()) {
+            monitor.signalsUnread(key.type(), key.key(), closed.unread());
         }
     }
 
@@ -90,8 +109,15 @@ final class JournalWorker implements PartWorker {
         }
     }
 
+    /** Counts the begin or the end of an activity's wait for a service. */
+    synchronized void blocked(long serial, boolean begins) {
+        blocked.merge(serial, begins ? 1 : -1, Integer::sum);
+        blocked.remove(serial, 0);
+        startQueued();
+    }
+
     private void startQueued() {
-        while (live.size() < THREADS_MAX && !queued.isEmpty()) {
+        while (live.size() - blocked.size() < THREADS_MAX && !queued.isEmpty()) {
             long serial = queued.removeFirst();
             Wakeup wakeup = new Wakeup(leader.node().host());
             if (leader.start("muster-workflow", () -> serve(serial, wakeup))) {
@@ -155,12 +181,12 @@ final class JournalWorker implements PartWorker {
         boolean inherited = run.token() != leader.token();
         Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
         RunWriter writer = new RunWriter(leader, run, permit.orElse(null));
-        LiveSteps steps = new LiveSteps(this, key, run, writer, wakeup);
+        LiveSteps steps = new LiveSteps(this, type, key, run, writer, wakeup);
         try {
             Ending ending = inherited && permit.isEmpty()
                     ? new Ending.Parked(
                             ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
-                    : replay(type, key, run, steps);
+                    : replay(key, run, steps);
             if (ending != null) {
                 finish(type, key, ending, writer);
             }
@@ -170,13 +196,12 @@ final class JournalWorker implements PartWorker {
         return !steps.stalled();
     }
 
-    private @Nullable Ending replay(WorkflowType type, RunKey key, Execution run, LiveSteps steps)
-            throws InterruptedException {
+    private @Nullable Ending replay(RunKey key, Execution run, LiveSteps steps) throws InterruptedException {
         Tracer.Span span = engine.telemetry().replay(key, run);
         Runnable deactivate = span.activate();
         Ending ending = null;
         try {
-            ending = steps.replay(type, leader.node().host());
+            ending = steps.replay(leader.node().host());
             steps.drain();
             return ending;
         } catch (Unwind terminated) {
@@ -195,7 +220,8 @@ final class JournalWorker implements PartWorker {
     private void finish(WorkflowType type, RunKey key, Ending ending, RunWriter writer) throws InterruptedException {
         JournalCommand.Progress progress =
                 switch (ending) {
-                    case Ending.Closed end -> new JournalCommand.End(end.state(), end.result(), end.failure());
+                    case Ending.Closed end ->
+                        new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault());
                     case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
                     case Ending.Parked parked ->
                         new JournalCommand.Park(Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), parked.retry());

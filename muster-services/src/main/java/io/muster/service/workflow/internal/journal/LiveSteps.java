@@ -12,9 +12,12 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.WorkflowMonitor;
+import io.muster.service.workflow.internal.WorkflowType;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,18 +47,29 @@ final class LiveSteps extends ReplaySteps {
     private final Map<Integer, Call> open = new HashMap<>();
     private final Set<Integer> unstarted = new TreeSet<>();
     private final Map<Integer, ActivityRun> running = new TreeMap<>();
+    /** The steps that the code has given up, until the journal says so. */
+    private final Set<Integer> withdrawn = new TreeSet<>();
+
     private Execution execution;
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
     private boolean ahead;
 
     private boolean stalled;
+    private boolean warned;
+    private long nextSlotNote;
 
     private record Call(ActivityType type, Bytes arguments) {}
 
     private record View(Execution execution, @Nullable Slot slot, Map<Integer, Slot> due) {}
 
-    LiveSteps(JournalWorker worker, RunKey key, Execution execution, RunWriter writer, Wakeup wakeup) {
-        super(key, execution.origin());
+    LiveSteps(
+            JournalWorker worker,
+            WorkflowType workflow,
+            RunKey key,
+            Execution execution,
+            RunWriter writer,
+            Wakeup wakeup) {
+        super(workflow, key, execution.origin());
         this.worker = worker;
         this.leader = worker.leader();
         this.host = leader.node().host();
@@ -65,6 +79,7 @@ final class LiveSteps extends ReplaySteps {
         this.writer = writer;
         this.wakeup = wakeup;
         this.ahead = origin.token() == leader.token();
+        this.nextSlotNote = host.nanoTime();
     }
 
     /**
@@ -99,8 +114,68 @@ final class LiveSteps extends ReplaySteps {
     }
 
     @Override
-    int length() {
-        return execution.length();
+    Execution execution() {
+        return execution;
+    }
+
+    @Override
+    boolean atLevel2() {
+        return leader.level() >= 2;
+    }
+
+    private WorkflowMonitor monitor() {
+        return worker.engine().catalog().monitor();
+    }
+
+    @Override
+    void warn(String difference) {
+        if (!warned) {
+            warned = true;
+            monitor().argumentsChanged(key.type(), key.key(), difference);
+        }
+    }
+
+    @Override
+    void setAside(int slot, String signal, String reason) {
+        add(new JournalCommand.SetAside(slot, reason));
+        monitor().signalSetAside(key.type(), key.key(), signal, reason);
+    }
+
+    @Override
+    void cutAt(int calls) {
+        unstarted.clear();
+        withdrawn.clear();
+        awaitAttempts();
+        write(new JournalCommand.CancelParked(calls));
+        look(0);
+    }
+
+    @Override
+    void compensating() {
+        writer.beginCompensation();
+    }
+
+    @Override
+    public void withdraw(int slot) {
+        check();
+        withdrawn.add(slot);
+        recordWithdrawals(List.of(slot));
+    }
+
+    /** An attempt that runs, or that an earlier leader may have begun, keeps its step open until it has an outcome. */
+    private void recordWithdrawals(List<Integer> slots) {
+        if (calls() < length() || !atLevel2()) {
+            return;
+        }
+        for (int slot : slots) {
+            Slot row = running.containsKey(slot) ? null : recorded(slot);
+            if (row != null && (row.phase() != Slot.Phase.DUE || row.token() == leader.token())) {
+                withdrawn.remove(slot);
+                if (!row.done() && row.mark() != Slot.Mark.CANCEL_SENT) {
+                    write(new JournalCommand.Withdraw(slot));
+                }
+            }
+        }
     }
 
     @Override
@@ -114,9 +189,9 @@ final class LiveSteps extends ReplaySteps {
         if (slot < length()) {
             return false;
         }
-        if (execution.cancel() == Execution.Cancel.REQUESTED
-                && mode(slot) == Execution.Mode.CANCELLABLE
-                && (ahead || kind != HistoryEntry.Kind.ACTIVITY)) {
+        // The next activity of a parked run has not begun, or it is the one that ends the JVM.
+        boolean notBegun = ahead || kind != HistoryEntry.Kind.ACTIVITY || execution.cancel() == Execution.Cancel.FORCED;
+        if (execution.cancel().pending() && mode(slot) == Execution.Mode.CANCELLABLE && notBegun) {
             add(new JournalCommand.Schedule(slot, HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, -1, null));
             return true;
         }
@@ -153,7 +228,9 @@ final class LiveSteps extends ReplaySteps {
             throw park(difference(slot, "waits before it reaches that slot"));
         }
         Attempt context = new Attempt(origin.stepKey(slot), attempt, leader.token(), key.key(), null);
-        ActivityRun activity = new ActivityRun(worker, writer, wakeup, call.type(), slot, context, forgiven);
+        ActivityRun.Step step = new ActivityRun.Step(
+                origin.serial(), slot, call.type(), record(call.type(), call.arguments()), forgiven);
+        ActivityRun activity = new ActivityRun(worker, writer, wakeup, step, context);
         String trace = WorkflowTelemetry.trace(key, origin.runId());
         if (!leader.start("muster-activity", () -> activity.run(call.arguments(), trace))) {
             throw suspend();
@@ -164,6 +241,10 @@ final class LiveSteps extends ReplaySteps {
     @Override
     void add(JournalCommand.Progress step) {
         startUnstarted();
+        write(step);
+    }
+
+    private void write(JournalCommand.Progress step) {
         try {
             if (!writer.write(step)) {
                 running.values().forEach(ActivityRun::abort);
@@ -188,6 +269,7 @@ final class LiveSteps extends ReplaySteps {
         while (true) {
             // Before the look: an attempt that has finished here has its entry in the state.
             Duration pause = supervise();
+            recordWithdrawals(List.copyOf(withdrawn));
             View view = look(slot);
             Slot row = view.slot();
             if (row != null && row.done()) {
@@ -197,10 +279,11 @@ final class LiveSteps extends ReplaySteps {
                 return row;
             }
             startDue(slot, view);
+            noteWaitForSlot();
             boolean idle = execution.state() == WorkflowState.WAITING;
             Execution.Await wanted = new Execution.Await(slot, mode(slot));
             if (row == null && !running.containsKey(slot)) {
-                // The attempt ended without an entry, because this leader is ending.
+                // The attempt ended without an entry, because this leader or its node is ending.
                 throw suspend();
             } else if (!running.containsKey(slot) && (!wanted.equals(execution.await()) || (!busy() && !idle))) {
                 add(new JournalCommand.Wait(slot, mode(slot), busy()));
@@ -224,10 +307,26 @@ final class LiveSteps extends ReplaySteps {
         }
         startUnstarted();
         view.due().forEach((slot, row) -> {
-            if (!running.containsKey(slot)) {
+            boolean givenUp = withdrawn.contains(slot) && atLevel2() && row.token() == leader.token();
+            if (!running.containsKey(slot) && !givenUp) {
                 start(slot, row.attempts() + 1, row.forgiven());
             }
         });
+    }
+
+    /** Every outcome clears the note, so it is written at most once a second. */
+    private void noteWaitForSlot() {
+        if (Waits.left(host, nextSlotNote).isPositive()) {
+            return;
+        }
+        nextSlotNote = Waits.deadline(host, Driver.IDLE);
+        boolean waiting = running.values().stream().anyMatch(ActivityRun::waitsForSlot);
+        if (waiting ? execution.stall().isEmpty() : !execution.stall().isEmpty()) {
+            String text = monitor().slots().describeWait(leader.node().id());
+            if (waiting || execution.stall().equals(text)) {
+                write(new JournalCommand.Note(waiting ? text : ""));
+            }
+        }
     }
 
     private void linger(Duration left) {
@@ -265,13 +364,17 @@ final class LiveSteps extends ReplaySteps {
         return next;
     }
 
+    private void awaitAttempts() {
+        for (Duration pause = supervise(); !running.isEmpty(); pause = supervise()) {
+            look(0);
+            pause(pause);
+        }
+    }
+
     /** Waits for the attempts that still run, so that no later replay runs one beside itself. */
     void drain() throws InterruptedException {
         try {
-            for (Duration pause = supervise(); !running.isEmpty(); pause = supervise()) {
-                look(0);
-                pause(pause);
-            }
+            awaitAttempts();
         } catch (Unwind e) {
             if (!leader.active()) {
                 throw new InterruptedException(

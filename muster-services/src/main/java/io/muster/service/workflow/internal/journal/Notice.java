@@ -1,6 +1,9 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Fault;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What apply tells the leader's worker. */
 sealed interface Notice {
@@ -9,7 +12,16 @@ sealed interface Notice {
 
     record Started(String type) implements Notice {}
 
-    record Closed(String type, WorkflowState state) implements Notice {}
+    /** An execution has ended; {@code unread} has the name of each signal that it never read. */
+    record Closed(
+            RunKey key,
+            WorkflowState state,
+            String failure,
+            @Nullable Fault fault,
+            List<String> unread) implements Notice {}
+
+    /** An execution is cancelled although its code has already had a cancellation. */
+    record CancelledAgain(RunKey key) implements Notice {}
 
     /** A journal has reached half of a limit. */
     record Large(RunKey key) implements Notice {}

@@ -8,28 +8,56 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What a live and a dry replay share: they number the calls, compare each with the journal, and unwind. */
 abstract class ReplaySteps implements Steps {
     private final Run run;
     private final Bytes input;
+    private final WorkflowType workflow;
     private int next;
+    /** The calls that have agreed with the journal. */
+    private int matched;
+
     private int shieldedAt = -1;
     private boolean unwound;
     private Ending.@Nullable Parked parked;
 
-    ReplaySteps(RunKey key, Origin origin) {
+    ReplaySteps(WorkflowType workflow, RunKey key, Origin origin) {
+        this.workflow = workflow;
         this.run = origin.run(key);
         this.input = origin.spec().input();
     }
 
+    /** Returns the execution as this replay last saw it. */
+    abstract Execution execution();
+
+    /** Returns whether the commands of level 2 may be added. */
+    abstract boolean atLevel2();
+
+    /** Reports that changed code passes other arguments than the journal has. */
+    abstract void warn(String difference);
+
+    /** Adds the command that sets a signal aside. */
+    abstract void setAside(int slot, String signal, String reason);
+
+    /** Gives up the open steps and records where the code has stopped. */
+    abstract void cutAt(int calls);
+
+    /** Reports that the compensations begin. */
+    abstract void compensating();
+
     /** Returns the length of the journal. */
-    abstract int length();
+    final int length() {
+        return execution().length();
+    }
 
     /** Returns the row of a slot, or null. */
     abstract @Nullable Slot recorded(int slot);
@@ -50,10 +78,10 @@ abstract class ReplaySteps implements Steps {
     abstract boolean busy();
 
     /** Replays the code, and returns how it ended, or null if it was suspended. */
-    final @Nullable Ending replay(WorkflowType type, Host host) throws InterruptedException {
+    final @Nullable Ending replay(Host host) throws InterruptedException {
         Ending ending;
         try {
-            ending = type.run(this, input);
+            ending = workflow.run(this, input);
         } catch (Unwind e) {
             return parked;
         } catch (Error e) {
@@ -107,12 +135,25 @@ abstract class ReplaySteps implements Steps {
                 : slot < shieldedAt ? Execution.Mode.DRAINING : Execution.Mode.SHIELDED;
     }
 
+    /** Returns whether a slot is before the cancellation that has cut off a parked run. */
+    private boolean beforeCut(int slot) {
+        Execution.Cut cut = execution().cut();
+        return cut != null && slot <= cut.slot();
+    }
+
     /** Takes the next slot, and returns its row or null. */
     private @Nullable Slot claim(HistoryEntry.Kind kind, String name) {
         check();
+        matched = next;
         int slot = next++;
+        Execution.Cut cut = execution().cut();
+        // Whatever the code does now, the recorded compensations are those of its first calls.
+        if (cut != null && slot >= cut.from() && shieldedAt < 0) {
+            throw park("it was cancelled while parked");
+        }
         Slot row = recorded(slot);
         if (row == null ? cancelledAt(slot, kind) : row.kind() == HistoryEntry.Kind.CANCEL && shieldedAt < 0) {
+            matched = next;
             throw new CancelledException();
         }
         // Only an activity can be without a row while a later step has one.
@@ -131,21 +172,56 @@ abstract class ReplaySteps implements Steps {
         return run;
     }
 
+    /** Parks the run if the code that made a recorded call now passes other arguments. */
+    private void compare(@Nullable Slot row, Bytes actual, Function<Bytes, String> printer) {
+        RecordedArguments recorded = row == null ? null : row.arguments();
+        if (row == null || recorded == null || recorded.matches(actual)) {
+            return;
+        }
+        String difference = "slot " + (next - 1) + " records " + Slot.describe(row.kind(), row.name()) + " "
+                + recorded.difference(actual, printer);
+        if (recorded.madeBy(workflow)) {
+            throw park(difference + ". The code has not changed, so it is not deterministic: look for a loop over an"
+                    + " unordered collection, a setting, or state outside the workflow");
+        }
+        warn(difference);
+    }
+
+    /** Returns what the journal keeps of the arguments of an activity, or null. */
+    final @Nullable RecordedArguments record(ActivityType type, Bytes arguments) {
+        return type.checksArguments() ? RecordedArguments.of(workflow, arguments) : null;
+    }
+
     @Override
     public final int activity(ActivityType type, Bytes arguments) {
         Slot row = claim(HistoryEntry.Kind.ACTIVITY, type.name());
-        if (row == null || !row.done()) {
+        if (type.checksArguments()) {
+            compare(row, arguments, type::print);
+        }
+        if ((row == null || !row.done()) && !beforeCut(next - 1)) {
             begin(next - 1, type, arguments, row);
         }
+        return accept();
+    }
+
+    /** Counts the latest call as agreeing with the journal, and returns its slot. */
+    private int accept() {
+        matched = next;
         return next - 1;
     }
 
     @Override
     public final int child(WorkflowType type, Bytes childInput) {
-        if (claim(HistoryEntry.Kind.CHILD, type.name()) == null) {
-            add(new JournalCommand.StartChild(next - 1, type.name(), Origin.Spec.of(type, childInput)));
+        Slot row = claim(HistoryEntry.Kind.CHILD, type.name());
+        compare(row, childInput, type::print);
+        if (row == null) {
+            add(new JournalCommand.StartChild(
+                    next - 1,
+                    type.name(),
+                    Origin.Spec.of(type, childInput),
+                    RecordedArguments.of(workflow, childInput)));
         }
-        return next - 1;
+        return accept();
     }
 
     private int schedule(HistoryEntry.Kind kind, String name, Bytes value, @Nullable Duration limit, boolean awaited) {
@@ -155,7 +231,7 @@ abstract class ReplaySteps implements Steps {
             JournalCommand.Wait then = awaited ? new JournalCommand.Wait(slot, mode(slot), busy()) : null;
             add(new JournalCommand.Schedule(slot, kind, name, value, millis, then));
         }
-        return slot;
+        return accept();
     }
 
     @Override
@@ -166,6 +242,10 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final Result join(int slot) {
         check();
+        if (beforeCut(slot) && recorded(slot) == null) {
+            // The activity had no outcome when its run was cancelled, and never gets one.
+            return new Result(HistoryEntry.Outcome.CANCELLED, Bytes.EMPTY, null, 0, run.started(), false);
+        }
         return await(slot).result();
     }
 
@@ -175,8 +255,25 @@ abstract class ReplaySteps implements Steps {
     }
 
     @Override
-    public final Result signal(String name, @Nullable Duration limit) {
-        return join(schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, limit, true));
+    public final Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch) {
+        Duration left = limit;
+        while (true) {
+            int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
+            Slot row = await(slot);
+            // With a later step in the journal, the code has already acted on the value.
+            boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1 && atLevel2();
+            String reason = undecided ? mismatch.apply(row.value()) : null;
+            if (reason != null) {
+                setAside(slot, name, reason);
+                row = await(slot);
+            }
+            if (row.phase() != Slot.Phase.FAILED) {
+                return row.result();
+            }
+            if (left != null && row.deadline() != 0) {
+                left = Duration.ofMillis(Math.max(0, row.deadline() - row.time()));
+            }
+        }
     }
 
     @Override
@@ -187,7 +284,41 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final void shield() {
         check();
+        Execution.Cut cut = execution().cut();
+        if (cut != null) {
+            next = cut.slot() + 1;
+        }
         shieldedAt = next;
+        compensating();
+    }
+
+    @Override
+    public final void returned() {
+        check();
+        if (next < length()) {
+            throw park(difference(firstUnreached(), "has ended"));
+        }
+        if (execution().cancel() == Execution.Cancel.FORCED) {
+            throw park("it was cancelled while parked");
+        }
+    }
+
+    @Override
+    public final @Nullable String cancelInsteadOfParking() {
+        boolean cancelled = execution().cut() != null || execution().cancel() == Execution.Cancel.FORCED;
+        if (!cancelled || shieldedAt >= 0 || (unwound && parked == null)) {
+            return null;
+        }
+        parked = null;
+        if (execution().cut() == null) {
+            cutAt(matched);
+        }
+        unwound = false;
+        Execution.Cut cut = Objects.requireNonNull(execution().cut());
+        return cut.from() == cut.slot()
+                ? "cancelled"
+                : "cancelled; the code no longer reaches slots " + cut.from() + " to " + (cut.slot() - 1)
+                        + ", so their effects were not compensated";
     }
 
     /** Returns the number of calls so far. */

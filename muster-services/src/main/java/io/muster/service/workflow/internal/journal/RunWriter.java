@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.CommandRejectedException;
 import io.muster.service.sharding.internal.ShardLeader;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class RunWriter {
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final long serial;
+    private volatile boolean compensating;
     private volatile String status;
     private volatile String storedStatus;
     private volatile ShardLeader.@Nullable Permit permit;
@@ -26,6 +28,10 @@ final class RunWriter {
         status = text;
     }
 
+    void beginCompensation() {
+        compensating = true;
+    }
+
     boolean statusChanged() {
         return !status.equals(storedStatus);
     }
@@ -33,8 +39,7 @@ final class RunWriter {
     /** Returns whether the run was still open. */
     boolean write(JournalCommand.Progress progress) throws InterruptedException {
         String text = status;
-        JournalReply reply =
-                leader.write(new JournalCommand.Advance(serial, text.equals(storedStatus) ? null : text, progress));
+        JournalReply reply = send(text.equals(storedStatus) ? null : text, progress);
         storedStatus = text;
         if (progress instanceof JournalCommand.Attempted
                 || (progress instanceof JournalCommand.Note note
@@ -42,6 +47,17 @@ final class RunWriter {
             releasePermit();
         }
         return reply.status() == JournalReply.Status.OK;
+    }
+
+    private JournalReply send(@Nullable String text, JournalCommand.Progress progress) throws InterruptedException {
+        if (leader.level() < 2) {
+            return leader.write(new JournalCommand.Advance(serial, text, progress.withoutDetails()));
+        }
+        try {
+            return leader.write(new JournalCommand.Advance(serial, text, progress, compensating));
+        } catch (CommandRejectedException tooLarge) {
+            return leader.write(new JournalCommand.Advance(serial, text, progress.withoutDetails(), compensating));
+        }
     }
 
     /** Lets other inherited work run, once this run has shown that it does not end the JVM. */

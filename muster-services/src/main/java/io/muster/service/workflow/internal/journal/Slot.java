@@ -1,8 +1,10 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
 import java.time.Instant;
 import java.util.Locale;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param forgiven the attempts before the latest resumption, which do not count against the retries
  * @param time the log time of the latest change
  * @param token the shard's token at that time
+ * @param arguments the arguments of an activity or the input of a child, or null
+ * @param deadline the log time at which a wait for a signal ends, or 0
+ * @param mark what else a later command must know of the step, or null
  */
 record Slot(
         HistoryEntry.Kind kind,
@@ -30,7 +35,19 @@ record Slot(
         int attempts,
         int forgiven,
         long time,
-        long token) {
+        long token,
+        @Added(level = 2) @Nullable RecordedArguments arguments,
+        @Added(level = 2) long deadline,
+        @Added(level = 2) @Nullable Mark mark) {
+    enum Mark {
+        /** A wait for a signal has ended in the entry that began it. */
+        IMMEDIATE,
+        /** The code has given up this timer or activity. */
+        WITHDRAWN,
+        /** The child has been asked to cancel. */
+        CANCEL_SENT
+    }
+
     enum Phase {
         PENDING,
         /** An activity waits for its next attempt. */
@@ -56,7 +73,37 @@ record Slot(
     }
 
     Slot resumed() {
-        return new Slot(kind, name, phase, value, fault, attempts, attempts, time, token);
+        return new Slot(kind, name, phase, value, fault, attempts, attempts, time, token, arguments, deadline, mark);
+    }
+
+    Slot marked(@Nullable Mark next) {
+        return new Slot(kind, name, phase, value, fault, attempts, forgiven, time, token, arguments, deadline, next);
+    }
+
+    Slot moved(Phase to, Bytes outcome, @Nullable Fault failure, long now, long leader) {
+        return new Slot(kind, name, to, outcome, failure, attempts, forgiven, now, leader, arguments, deadline, mark);
+    }
+
+    /** Returns this row with only those details that a replay depends on. */
+    Slot abridged() {
+        return new Slot(
+                kind,
+                name,
+                phase,
+                value,
+                fault == null ? null : fault.abridged(),
+                attempts,
+                forgiven,
+                time,
+                token,
+                arguments == null ? null : arguments.withoutValue(),
+                deadline,
+                mark);
+    }
+
+    /** Returns the size of the arguments and stack traces. It counts for the shard, and not for the journal's limit. */
+    long detailWeight() {
+        return (arguments == null ? 0 : arguments.weight()) + (fault == null ? 0 : fault.detailWeight());
     }
 
     long weight() {
@@ -80,7 +127,7 @@ record Slot(
     }
 
     Steps.Result result() {
-        return new Steps.Result(outcome(), value, fault, attempts, Instant.ofEpochMilli(time));
+        return new Steps.Result(outcome(), value, fault, attempts, Instant.ofEpochMilli(time), mark == Mark.WITHDRAWN);
     }
 
     HistoryEntry entry(int slot) {

@@ -6,77 +6,27 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.WorkflowMonitor;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** The change that one command makes to one execution, during apply. */
-final class Transition {
-    private final JournalTables tables;
-    private final PartContext<JournalCommand> context;
-    private final RunKey key;
-    private final Execution before;
-    private final long now;
-    private Origin origin;
-    private WorkflowState state;
-    private Execution.Cancel cancel;
-    private Execution.@Nullable Await await;
-    private int length;
-    private long bytes;
-    private long token;
-    private String status;
-    private String stall;
-    private String failure;
-    private int retry;
-    private Bytes result;
-    private boolean wake;
+final class Transition extends RunEdit {
+    private final SignalBuffer signals;
 
     Transition(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
-        this.tables = tables;
-        this.context = context;
-        this.key = key;
-        this.before = before;
-        now = context.entry().time().toEpochMilli();
-        origin = before.origin();
-        state = before.state();
-        cancel = before.cancel();
-        await = before.await();
-        length = before.length();
-        bytes = before.bytes();
-        token = before.token();
-        status = before.status();
-        stall = before.stall();
-        failure = before.failure();
-        retry = before.retry();
-        result = before.result();
-    }
-
-    void save() {
-        Execution after = new Execution(
-                origin, state, cancel, await, length, bytes, token, now, status, stall, failure, retry, result);
-        if (state.closed()) {
-            tables.close(key, after);
-        } else {
-            tables.executions.put(key, after);
-        }
-        if (wake) {
-            context.wakeWorker(new Notice.Ready(origin.serial()));
-        }
-        if (large(length, bytes) && !large(before.length(), before.bytes())) {
-            context.wakeWorker(new Notice.Large(key));
-        }
-    }
-
-    private static boolean large(int slots, long size) {
-        return slots >= JournalTables.SLOTS_MAX / 2 || size >= JournalTables.BYTES_MAX / 2;
+        super(tables, context, key, before);
+        signals = new SignalBuffer(tables, key);
     }
 
     void advance(JournalCommand.Advance command) {
         status = Objects.requireNonNullElse(command.status(), status);
+        compensating |= command.compensating();
         JournalCommand.Progress progress = command.progress();
         if (!(progress instanceof JournalCommand.Note)
                 && !(progress instanceof JournalCommand.Wait wait && wait.busy())) {
@@ -90,7 +40,10 @@ final class Transition {
             case JournalCommand.Wait wait -> waitFor(wait);
             case JournalCommand.Note note -> note(note.stall());
             case JournalCommand.Park park -> park(park);
-            case JournalCommand.End end -> close(end.state(), end.result(), end.failure());
+            case JournalCommand.Withdraw step -> withdraw(step.slot());
+            case JournalCommand.SetAside signal -> setAside(signal);
+            case JournalCommand.CancelParked parked -> cancelParked(parked.from());
+            case JournalCommand.End end -> end(end);
             case JournalCommand.Continue next -> continueAsNew(next.spec());
         }
     }
@@ -108,80 +61,11 @@ final class Transition {
         }
     }
 
-    private Slot.Key at(int slot) {
-        return new Slot.Key(origin.serial(), slot);
-    }
-
-    private @Nullable Slot slot(int slot) {
-        return tables.slots.find(at(slot));
-    }
-
-    private boolean done(int slot) {
-        Slot row = slot(slot);
-        return row != null && row.done();
-    }
-
-    private void put(int slot, Slot row) {
-        Slot old = tables.slots.put(at(slot), row);
-        bytes += row.weight() - (old == null ? 0 : old.weight());
-        length = Math.max(length, slot + 1);
-    }
-
-    private Slot pending(HistoryEntry.Kind kind, String name, Bytes value) {
-        return new Slot(kind, name, Slot.Phase.PENDING, value, null, 0, 0, now, context.token());
-    }
-
-    private void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault fault) {
-        tables.timers.cancel(at(slot));
-        put(
-                slot,
-                new Slot(
-                        old.kind(),
-                        old.name(),
-                        phase,
-                        value,
-                        fault,
-                        old.attempts(),
-                        old.forgiven(),
-                        now,
-                        context.token()));
-    }
-
-    /** Gives a pending step its outcome, and lets the code go on if it waits for that. */
-    private void fill(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault fault) {
-        move(slot, old, phase, value, fault);
-        ended(slot);
-    }
-
-    private void ended(int slot) {
-        if (await == null) {
-            return;
-        }
-        int awaited = await.slot();
-        Slot wanted = slot(awaited);
-        if (awaited == slot) {
-            await = null;
-            proceed();
-        } else if (wanted != null
-                && wanted.kind() == HistoryEntry.Kind.ANY
-                && IntStream.of(Payloads.slots(wanted.value())).anyMatch(member -> member == slot)) {
-            fill(awaited, wanted, Slot.Phase.OK, Payloads.ofSlots(List.of(slot)), null);
-        }
-    }
-
-    private void proceed() {
-        if (state == WorkflowState.WAITING) {
-            state = WorkflowState.RUNNING;
-            token = context.token();
-        }
-        wake = true;
-    }
-
     private void attempted(JournalCommand.Attempted attempt) {
-        Fault fault = attempt.fault();
+        Fault thrown = attempt.fault();
         Slot old = slot(attempt.slot());
         Slot.Phase phase =
-                fault == null ? Slot.Phase.OK : attempt.retryAfter() < 0 ? Slot.Phase.FAILED : Slot.Phase.BACKOFF;
+                thrown == null ? Slot.Phase.OK : attempt.retryAfter() < 0 ? Slot.Phase.FAILED : Slot.Phase.BACKOFF;
         put(
                 attempt.slot(),
                 new Slot(
@@ -189,13 +73,18 @@ final class Transition {
                         attempt.name(),
                         phase,
                         attempt.result(),
-                        fault,
+                        thrown,
                         attempt.attempt(),
                         old == null ? 0 : old.forgiven(),
                         now,
-                        context.token()));
-        if (fault != null) {
-            failure = "attempt " + attempt.attempt() + " at activity '" + attempt.name() + "': " + fault.text();
+                        context.token(),
+                        attempt.arguments(),
+                        0,
+                        null));
+        if (thrown != null) {
+            failure = attemptAt(attempt.attempt(), attempt.name()) + thrown.text();
+        } else if (atLevel2() && old != null && failure.startsWith(attemptAt(old.attempts(), old.name()))) {
+            failure = "";
         }
         if (phase == Slot.Phase.BACKOFF) {
             tables.timers.set(at(attempt.slot()), Instant.ofEpochMilli(now + attempt.retryAfter()));
@@ -204,9 +93,14 @@ final class Transition {
         }
     }
 
+    private static String attemptAt(int number, String activity) {
+        return "attempt " + number + " at activity '" + activity + "': ";
+    }
+
     private void schedule(JournalCommand.Schedule step) {
         int slot = step.slot();
-        Slot row = pending(step.kind(), step.name(), step.value());
+        boolean timedSignal = atLevel2() && step.kind() == HistoryEntry.Kind.SIGNAL && step.limit() >= 0;
+        Slot row = pending(step.kind(), step.name(), step.value(), null, timedSignal ? now + step.limit() : 0);
         put(slot, row);
         if (step.kind() == HistoryEntry.Kind.CANCEL) {
             move(slot, row, Slot.Phase.CANCELLED, Bytes.EMPTY, null);
@@ -236,26 +130,38 @@ final class Transition {
                     .ifPresent(first -> move(slot, row, Slot.Phase.OK, Payloads.ofSlots(List.of(first)), null));
             return;
         }
-        Bytes signal = row.kind() == HistoryEntry.Kind.SIGNAL ? takeSignal(row.name()) : null;
+        Bytes signal = row.kind() == HistoryEntry.Kind.SIGNAL ? signals.take(row.name()) : null;
         if (signal != null) {
             move(slot, row, Slot.Phase.OK, signal, null);
         } else if (limit == 0) {
             fire(slot);
         }
+        if (atLevel2() && row.kind() == HistoryEntry.Kind.SIGNAL && done(slot)) {
+            put(slot, tables.slots.require(at(slot)).marked(Slot.Mark.IMMEDIATE));
+        }
     }
 
-    private @Nullable Bytes takeSignal(String name) {
-        for (Map.Entry<Long, String> unread : tables.unread(key).entrySet()) {
-            if (unread.getValue().equals(name)) {
-                var signal = tables.signals.remove(new JournalTables.SignalKey(key, unread.getKey()));
-                return Objects.requireNonNull(signal).value();
-            }
+    private void setAside(JournalCommand.SetAside signal) {
+        Slot row = slot(signal.slot());
+        if (row != null && row.phase() == Slot.Phase.OK) {
+            move(signal.slot(), row, Slot.Phase.FAILED, row.value(), new Fault("set aside", signal.reason()));
         }
-        return null;
+    }
+
+    private void withdraw(int slot) {
+        Slot row = slot(slot);
+        if (row == null || row.done() || row.mark() == Slot.Mark.CANCEL_SENT) {
+            return;
+        }
+        if (row.kind() == HistoryEntry.Kind.CHILD) {
+            cancelChild(slot, row);
+        } else {
+            fill(slot, row.marked(Slot.Mark.WITHDRAWN), Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
+        }
     }
 
     private void startChild(JournalCommand.StartChild child) {
-        put(child.slot(), pending(HistoryEntry.Kind.CHILD, child.type(), Bytes.EMPTY));
+        put(child.slot(), pending(HistoryEntry.Kind.CHILD, child.type(), Bytes.EMPTY, child.arguments(), 0));
         RunKey childKey = new RunKey(child.type(), origin.stepKey(child.slot()));
         Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), child.slot());
         context.send(
@@ -276,7 +182,7 @@ final class Transition {
     }
 
     private boolean cancels(Execution.Mode mode) {
-        return mode == Execution.Mode.CANCELLABLE && cancel == Execution.Cancel.REQUESTED;
+        return mode == Execution.Mode.CANCELLABLE && cancel.pending();
     }
 
     /** Ends the current wait if a cancellation applies to it. The code never waits here for a running activity. */
@@ -315,13 +221,33 @@ final class Transition {
         if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
             RunKey child = new RunKey(row.name(), origin.stepKey(slot));
             context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
+            if (atLevel2()) {
+                put(slot, row.marked(Slot.Mark.CANCEL_SENT));
+            }
         }
     }
 
     void cancel() {
-        if (cancel == Execution.Cancel.NONE) {
+        if (atLevel2() && state == WorkflowState.PARKED && !compensating && retry < 0) {
+            cancel = Execution.Cancel.REQUESTED;
+            resume();
+        } else if (cancel == Execution.Cancel.NONE) {
             cancel = Execution.Cancel.REQUESTED;
             cancelWait();
+        } else if (atLevel2() && cancel == Execution.Cancel.DELIVERED && !compensating) {
+            context.wakeWorker(new Notice.CancelledAgain(key));
+            cancel = Execution.Cancel.REQUESTED;
+            cancelWait();
+        }
+    }
+
+    private void cancelParked(int from) {
+        if (cut == null) {
+            endOpenSteps();
+            cut = new Execution.Cut(from, Math.max(length, from));
+            Slot row = pending(HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, null, 0);
+            move(cut.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, null);
+            cancel = Execution.Cancel.DELIVERED;
         }
     }
 
@@ -339,11 +265,10 @@ final class Transition {
                 .isPresent();
         if (row != null && wanted && !late) {
             fill(awaited, row, Slot.Phase.OK, value, null);
-        } else if (tables.unread(key).size() >= JournalTables.SIGNALS_MAX) {
+        } else if (signals.full()) {
             return false;
         } else {
-            tables.signals.put(
-                    new JournalTables.SignalKey(key, tables.serials.next()), new JournalTables.Signal(name, value));
+            signals.add(name, value);
         }
         return true;
     }
@@ -386,6 +311,10 @@ final class Transition {
         if (state != WorkflowState.PARKED) {
             return;
         }
+        if (atLevel2() && cancel.pending() && !compensating && retry < 0) {
+            cancel = Execution.Cancel.FORCED;
+            await = null;
+        }
         Slot failed = slot(retry);
         if (failed != null && failed.phase() == Slot.Phase.FAILED) {
             move(retry, failed.resumed(), Slot.Phase.DUE, Bytes.EMPTY, failed.fault());
@@ -407,35 +336,91 @@ final class Transition {
         for (int i = 0; i < length; i++) {
             Slot row = slot(i);
             if (row != null && !row.done()) {
-                cancelChild(i, row);
+                // A second request would interrupt the child's own cleanup.
+                if (row.mark() != Slot.Mark.CANCEL_SENT) {
+                    cancelChild(i, row);
+                }
                 move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
             }
         }
         await = null;
     }
 
+    private void end(JournalCommand.End end) {
+        boolean mayContinue = atLevel2() && end.state() != WorkflowState.CANCELLED;
+        if (!mayContinue || !deliverLateSignal()) {
+            fault = end.fault();
+            close(end.state(), end.result(), end.failure());
+        }
+    }
+
+    /**
+     * Gives the code a signal that came after its last look had found none. The journal is cut back to that look, which
+     * is possible only if the code has since done nothing but look for signals without waiting.
+     */
+    private boolean deliverLateSignal() {
+        List<String> unread = signals.names();
+        Set<String> lookedLater = new HashSet<>();
+        int look = -1;
+        for (int i = length - 1; i >= 0 && !unread.isEmpty(); i--) {
+            Slot row = slot(i);
+            if (row == null || row.kind() != HistoryEntry.Kind.SIGNAL || row.phase() == Slot.Phase.CANCELLED) {
+                break;
+            }
+            if (lookedLater.add(row.name()) && row.phase() == Slot.Phase.TIMED_OUT && unread.contains(row.name())) {
+                look = i;
+            }
+            if (row.mark() != Slot.Mark.IMMEDIATE) {
+                break;
+            }
+        }
+        if (look < 0) {
+            return false;
+        }
+        for (int i = length - 1; i > look; i--) {
+            Slot row = tables.slots.require(at(i));
+            if (row.phase() == Slot.Phase.OK) {
+                signals.putBack(row.name(), row.value());
+            }
+        }
+        truncate(look + 1);
+        Slot row = tables.slots.require(at(look));
+        move(look, row, Slot.Phase.OK, Objects.requireNonNull(signals.take(row.name())), null);
+        compensating = false;
+        wake = true;
+        return true;
+    }
+
+    /** A repeated start must be compared with the first input. A child is never started by a caller. */
+    private void keepFirstInput() {
+        if (atLevel2() && origin.generation() == 0 && origin.parent() == null) {
+            firstInput = origin.spec().input();
+        }
+    }
+
     private void close(WorkflowState end, Bytes value, String reason) {
         endOpenSteps();
-        for (long number : List.copyOf(tables.unread(key).keySet())) {
-            tables.signals.remove(new JournalTables.SignalKey(key, number));
-        }
+        keepFirstInput();
+        List<String> unread = signals.names();
+        signals.clear();
         Origin.Parent parent = origin.parent();
         if (parent != null) {
-            Fault fault = end == WorkflowState.COMPLETED ? null : new Fault(end.name(), reason);
-            context.send(parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), value, fault));
+            Fault why = end == WorkflowState.COMPLETED ? null : new Fault(end.name(), reason).causedBy(fault);
+            context.send(parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), value, why));
         }
         state = end;
         result = value;
         failure = reason;
-        stall = "";
+        stall = atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
         origin = origin.withoutInput();
         context.wakeCallers(key);
-        context.wakeWorker(new Notice.Closed(key.type(), end));
+        context.wakeWorker(new Notice.Closed(key, end, reason, fault, unread));
     }
 
     private void continueAsNew(Origin.Spec spec) {
         endOpenSteps();
-        dropJournal();
+        keepFirstInput();
+        truncate(0);
         origin = new Origin(
                 tables.serials.next(),
                 origin.runId(),
@@ -446,17 +431,9 @@ final class Transition {
                 now,
                 context.token(),
                 origin.parent());
-        length = 0;
         failure = "";
         cancel = cancel == Execution.Cancel.DELIVERED ? Execution.Cancel.NONE : cancel;
         state = WorkflowState.RUNNING;
         wake = true;
-    }
-
-    private void dropJournal() {
-        for (int i = 0; bytes > 0 && i < length; i++) {
-            tables.slots.remove(at(i));
-        }
-        bytes = 0;
     }
 }

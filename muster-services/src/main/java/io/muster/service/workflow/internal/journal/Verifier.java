@@ -84,6 +84,9 @@ final class Verifier {
         List<WorkflowMismatch> first = new ArrayList<>();
         // An execution that is parked already must not stop the update that fixes another one.
         replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING), found -> {
+            if (found.warning()) {
+                return;
+            }
             clean.remove(found.type());
             if (first.isEmpty()) {
                 first.add(found);
@@ -106,11 +109,15 @@ final class Verifier {
 
     List<WorkflowMismatch> verify() {
         List<WorkflowMismatch> all = new ArrayList<>();
+        List<WorkflowMismatch> warnings = new ArrayList<>();
         replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), found -> {
-            if (all.size() < WorkflowEngine.MISMATCHES_MAX) {
-                all.add(found);
+            List<WorkflowMismatch> list = found.warning() ? warnings : all;
+            if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
+                list.add(found);
             }
         });
+        // Warnings must not crowd out the executions that would be parked.
+        all.addAll(warnings.subList(0, Math.min(warnings.size(), WorkflowEngine.MISMATCHES_MAX - all.size())));
         return all;
     }
 
@@ -140,7 +147,16 @@ final class Verifier {
             return null;
         }
         try {
-            return new DrySteps(key, copy).replay(type, host) instanceof Ending.Parked parked ? parked.reason() : null;
+            DrySteps steps = new DrySteps(type, key, copy);
+            if (steps.replay(host) instanceof Ending.Parked parked) {
+                return parked.reason();
+            }
+            String warning = steps.warning();
+            if (warning == null) {
+                return null;
+            }
+            engine.catalog().monitor().argumentsChanged(key.type(), key.key(), warning);
+            return WorkflowMismatch.WARNING + warning;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "the replay was interrupted";

@@ -10,6 +10,7 @@ import io.muster.service.workflow.internal.EngineChoice;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowClient;
 import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.spi.CommandHandler;
 import java.util.Map;
 import java.util.Objects;
@@ -39,9 +40,10 @@ public final class WorkflowModule implements ServiceModule {
 
     @Override
     public void start(MusterNode node) {
+        catalog.attach(new WorkflowMonitor(node, catalog));
         JournalEngine started = new JournalEngine(shards.client(JournalState.PART), catalog, sql);
         engine = choice.open(started, node, catalog, sql);
-        started.telemetry().gauges(started::count, started.permits());
+        started.telemetry().gauges(started::count);
         node.telemetry().gauge("muster_workflows_closed_bytes", started::closedBytes);
         started.verifier().start();
         shards.lead(JournalState.PART, leader -> new JournalWorker(started, store, leader));
@@ -64,5 +66,6 @@ public final class WorkflowModule implements ServiceModule {
     @Override
     public void stop() {
         engine().stop();
+        catalog.monitor().stop();
     }
 }

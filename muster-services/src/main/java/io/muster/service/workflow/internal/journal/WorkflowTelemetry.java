@@ -25,11 +25,10 @@ final class WorkflowTelemetry {
         return "workflow/" + key + "/" + runId;
     }
 
-    void gauges(ToLongFunction<WorkflowState> executions, ActivityPermits permits) {
+    void gauges(ToLongFunction<WorkflowState> executions) {
         for (WorkflowState state : WorkflowState.values()) {
             telemetry.gauge("muster_workflows{state=\"" + label(state) + "\"}", () -> executions.applyAsLong(state));
         }
-        telemetry.gauge("muster_activities_running", permits::used);
     }
 
     private static String label(WorkflowState state) {

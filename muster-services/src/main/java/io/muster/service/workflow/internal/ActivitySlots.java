@@ -1,0 +1,122 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Blocking;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Bounds the activities that run on this node, first come, first served. An activity holds no slot while it waits for a
+ * service. This class is thread-safe.
+ */
+public final class ActivitySlots {
+    private final Host host;
+    private final int capacity;
+    private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+    private int used;
+
+    ActivitySlots(Host host, int capacity) {
+        this.host = host;
+        this.capacity = capacity;
+    }
+
+    /** The slot of one attempt. Only the attempt's thread uses it. */
+    public final class Slot implements Blocking.Listener, AutoCloseable {
+        private final Consumer<Boolean> onBlocked;
+
+        private Slot(Consumer<Boolean> onBlocked) {
+            this.onBlocked = onBlocked;
+        }
+
+        @Override
+        public void blocked() {
+            release();
+            onBlocked.accept(true);
+        }
+
+        @Override
+        public void resumed() {
+            onBlocked.accept(false);
+            try {
+                // Work that has begun goes first, because its timeout is running.
+                take(true);
+            } catch (InterruptedException e) {
+                overdraw();
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void close() {
+            Blocking.listen(null);
+            release();
+        }
+    }
+
+    /** Waits for a slot for this thread. The listener learns when the thread begins and ends to wait for a service. */
+    public Slot acquire(Consumer<Boolean> onBlocked) throws InterruptedException {
+        take(false);
+        Slot slot = new Slot(onBlocked);
+        Blocking.listen(slot);
+        return slot;
+    }
+
+    private void take(boolean first) throws InterruptedException {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        synchronized (this) {
+            if (used < capacity) {
+                used++;
+                return;
+            }
+            if (first) {
+                waiting.addFirst(turn);
+            } else {
+                waiting.addLast(turn);
+            }
+        }
+        try {
+            while (!turn.isDone()) {
+                Waits.done(host, turn, Duration.ofMinutes(1));
+            }
+        } catch (InterruptedException e) {
+            if (!leave(turn)) {
+                release();
+            }
+            throw e;
+        }
+    }
+
+    private synchronized boolean leave(CompletableFuture<Boolean> turn) {
+        return waiting.remove(turn);
+    }
+
+    /** Interrupted code must be able to return at once. */
+    private synchronized void overdraw() {
+        used++;
+    }
+
+    private synchronized void release() {
+        CompletableFuture<Boolean> next = used > capacity ? null : waiting.poll();
+        if (next == null) {
+            used--;
+        } else {
+            next.complete(true);
+        }
+    }
+
+    /** Describes a wait for a slot, for {@code describe()}. */
+    public String describeWait(String node) {
+        return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")";
+    }
+
+    synchronized long used() {
+        return used;
+    }
+
+    synchronized long waiting() {
+        return waiting.size();
+    }
+}

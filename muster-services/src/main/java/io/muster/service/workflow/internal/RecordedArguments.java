@@ -1,0 +1,78 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The arguments of an activity or the input of a child, as a journal keeps them for later replays.
+ *
+ * @param digest the first 64 bits of the SHA-256 of the encoded value
+ * @param code the {@linkplain WorkflowType#fingerprint fingerprint} of the code that made the call
+ * @param value the encoded value, or null if it is too large to keep
+ */
+public record RecordedArguments(
+        long digest, long code, @Nullable Bytes value) {
+    private static final int VALUE_MAX = 4 << 10;
+    private static final int SHOWN_MAX = 600;
+    private static final int BEFORE_DIFFERENCE = 100;
+
+    /** Records the arguments of a call that the code of a workflow makes. */
+    public static RecordedArguments of(WorkflowType caller, Bytes encoded) {
+        return new RecordedArguments(
+                digestOf(encoded), caller.fingerprint(), encoded.size() <= VALUE_MAX ? encoded : null);
+    }
+
+    private static long digestOf(Bytes encoded) {
+        return ByteBuffer.wrap(Payloads.sha256(encoded.array())).getLong();
+    }
+
+    /** Returns only what the comparison needs. */
+    public RecordedArguments withoutValue() {
+        return new RecordedArguments(digest, code, null);
+    }
+
+    /** Returns the estimated heap bytes. */
+    public long weight() {
+        return value == null ? 32 : 64L + value.size();
+    }
+
+    /** Returns whether a replay passes the recorded arguments. */
+    public boolean matches(Bytes actual) {
+        return value != null ? value.equals(actual) : digest == digestOf(actual);
+    }
+
+    /** Returns whether the code that replays is the code that made the recorded call. */
+    public boolean madeBy(WorkflowType replaying) {
+        return code == replaying.fingerprint();
+    }
+
+    /** Shows the recorded and the actual arguments, around their first difference if they are long. */
+    public String difference(Bytes actual, Function<Bytes, String> printer) {
+        String now = print(actual, printer);
+        String then = value == null
+                ? "a large value with the digest " + HexFormat.of().toHexDigits(digest)
+                : print(value, printer);
+        int same = 0;
+        while (same < Math.min(then.length(), now.length()) && then.charAt(same) == now.charAt(same)) {
+            same++;
+        }
+        int from = same < SHOWN_MAX / 2 ? 0 : same - BEFORE_DIFFERENCE;
+        return "with " + shown(then, from) + ", but the code passes " + shown(now, from);
+    }
+
+    private static String shown(String text, int from) {
+        return (from == 0 ? "" : "...") + Names.shown(text.substring(from), SHOWN_MAX);
+    }
+
+    private static String print(Bytes encoded, Function<Bytes, String> printer) {
+        try {
+            return printer.apply(encoded);
+        } catch (RuntimeException typeHasChanged) {
+            return "a value of " + encoded.size() + " bytes that no longer decodes";
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.workflow.ActivityContext;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds and watches the workflow code and the activities of one node, for all engines. It turns what an operator must
+ * know into log lines and metrics. This class is thread-safe.
+ */
+public final class WorkflowMonitor {
+    private final MusterNode node;
+    private final WorkflowCatalog catalog;
+    private final LogLimiter log;
+    private final ActivitySlots slots;
+    private final CodeWatchdog watchdog;
+    private final Driver driver;
+
+    /** Starts the monitor of a node. */
+    public WorkflowMonitor(MusterNode node, WorkflowCatalog catalog) {
+        this.node = node;
+        this.catalog = catalog;
+        this.log = new LogLimiter(node.host());
+        long capacity = node.config()
+                .number(ConfigKeys.named("muster.workflow.max-activities"))
+                .orElseThrow();
+        this.slots = new ActivitySlots(node.host(), (int) capacity);
+        this.watchdog = new CodeWatchdog(node.host(), this::blocked);
+        this.driver = new Driver(node.host(), "muster-workflow-watchdog");
+        node.telemetry().gauge("muster_activities_running", slots::used);
+        node.telemetry().gauge("muster_activities_waiting", slots::waiting);
+        driver.start(watchdog::look);
+    }
+
+    /** Returns the slots of this node's activities. */
+    public ActivitySlots slots() {
+        return slots;
+    }
+
+    CodeWatchdog watchdog() {
+        return watchdog;
+    }
+
+    /** Only registered names become subjects and labels, which bounds their number. */
+    private String label(String type) {
+        return catalog.workflow(type) == null ? "" : type;
+    }
+
+    private void warn(String code, String type, String key, String text, @Nullable Throwable cause) {
+        log.warn(code + label(type), code + " workflow " + type + "/" + key + " " + text, cause);
+    }
+
+    private void count(String metric, String type) {
+        node.telemetry().counter(metric + "{type=\"" + label(type) + "\"}").increment();
+    }
+
+    /** Reports a failed attempt, and the delay before the next one if there is one. */
+    public void attemptFailed(ActivityType type, ActivityContext attempt, Throwable cause, Optional<Duration> retry) {
+        log.warn(
+                "MUSTER-0892" + type.name(),
+                "MUSTER-0892 attempt " + attempt.attempt() + " at activity '" + type.name() + "' of workflow "
+                        + attempt.workflowKey() + " failed; "
+                        + retry.map(delay -> "the next follows in " + delay).orElse("no other follows"),
+                StackTraces.unwrap(cause));
+    }
+
+    /** Reports an execution that has ended as failed. */
+    public void executionFailed(String type, String key, String failure, @Nullable Fault fault) {
+        warn("MUSTER-0893", type, key, "has failed: " + failure, fault == null ? null : fault.recorded());
+    }
+
+    /** Reports a signal of another type than the code expects. */
+    public void signalSetAside(String type, String key, String signal, String reason) {
+        count("muster_workflow_signals_set_aside_total", type);
+        warn("MUSTER-0894", type, key, "has set aside a signal '" + signal + "': " + reason + ". Send it again", null);
+    }
+
+    /** Describes the unread signals of an execution, given the name of each; empty if there are none. */
+    public static String describeUnread(Collection<String> names) {
+        Map<String, Long> counts =
+                names.stream().collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
+        String list = counts.entrySet().stream()
+                .map(each -> "'" + each.getKey() + "' (" + each.getValue() + ")")
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : "unread signals: " + Names.shown(list, Fault.TEXT_MAX / 2);
+    }
+
+    /** Reports an execution that has closed with unread signals. */
+    public void signalsUnread(String type, String key, Collection<String> names) {
+        names.forEach(name -> count("muster_workflow_signals_unread_total", type));
+        warn("MUSTER-0895", type, key, "has ended with " + describeUnread(names), null);
+    }
+
+    private void blocked(CodeWatchdog.Watch run, Throwable where) {
+        count("muster_workflow_code_blocked_total", run.type);
+        warn(
+                "MUSTER-0896",
+                run.type,
+                run.key,
+                "has spent " + CodeWatchdog.LIMIT.toSeconds() + " s in its code without a step. Every replay repeats"
+                        + " that work: move it to an activity, and call activities only on the workflow's thread",
+                where);
+    }
+
+    /** Reports a cancellation of an execution whose code has survived an earlier one. */
+    public void cancelledAgain(String type, String key) {
+        warn(
+                "MUSTER-0897",
+                type,
+                key,
+                "is cancelled again, because it has caught an earlier cancellation. Let CancelledException pass, or"
+                        + " terminate the execution",
+                null);
+    }
+
+    /** Reports that changed code replays a call with other arguments. */
+    public void argumentsChanged(String type, String key, String difference) {
+        warn("MUSTER-0898", type, key, "continues under changed code: " + difference, null);
+    }
+
+    /** Ends the monitor's thread. */
+    public void stop() {
+        driver.stop();
+    }
+}

@@ -1,0 +1,186 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.RecordedArguments;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A working copy of an execution's row, and the changes to its journal that keep that row in step. */
+abstract class RunEdit {
+    final JournalTables tables;
+    final PartContext<JournalCommand> context;
+    final RunKey key;
+    private final Execution before;
+    final long now;
+    Origin origin;
+    WorkflowState state;
+    Execution.Cancel cancel;
+    Execution.@Nullable Await await;
+    int length;
+    long bytes;
+    long token;
+    String status;
+    String stall;
+    String failure;
+    int retry;
+    Bytes result;
+    long details;
+    boolean compensating;
+    Execution.@Nullable Cut cut;
+
+    @Nullable
+    Fault fault;
+
+    @Nullable
+    Bytes firstInput;
+
+    boolean wake;
+
+    RunEdit(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
+        this.tables = tables;
+        this.context = context;
+        this.key = key;
+        this.before = before;
+        now = context.entry().time().toEpochMilli();
+        origin = before.origin();
+        state = before.state();
+        cancel = before.cancel();
+        await = before.await();
+        length = before.length();
+        bytes = before.bytes();
+        token = before.token();
+        status = before.status();
+        stall = before.stall();
+        failure = before.failure();
+        retry = before.retry();
+        result = before.result();
+        details = before.details();
+        compensating = before.compensating();
+        cut = before.cut();
+        firstInput = before.firstInput();
+    }
+
+    /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
+    final boolean atLevel2() {
+        return context.level() >= 2;
+    }
+
+    final void save() {
+        Execution after = new Execution(
+                origin,
+                state,
+                cancel,
+                await,
+                length,
+                bytes,
+                token,
+                now,
+                status,
+                stall,
+                failure,
+                retry,
+                result,
+                details,
+                compensating,
+                cut,
+                fault,
+                firstInput);
+        if (state.closed()) {
+            tables.close(key, after);
+        } else {
+            tables.executions.put(key, after);
+        }
+        if (wake) {
+            context.wakeWorker(new Notice.Ready(origin.serial()));
+        }
+        if (large(length, bytes) && !large(before.length(), before.bytes())) {
+            context.wakeWorker(new Notice.Large(key));
+        }
+    }
+
+    private static boolean large(int slots, long size) {
+        return slots >= JournalTables.SLOTS_MAX / 2 || size >= JournalTables.BYTES_MAX / 2;
+    }
+
+    final Slot.Key at(int slot) {
+        return new Slot.Key(origin.serial(), slot);
+    }
+
+    final @Nullable Slot slot(int slot) {
+        return tables.slots.find(at(slot));
+    }
+
+    final boolean done(int slot) {
+        Slot row = slot(slot);
+        return row != null && row.done();
+    }
+
+    final void put(int slot, Slot row) {
+        Slot old = slot(slot);
+        details -= old == null ? 0 : old.detailWeight();
+        // A row keeps the details that it has, so that all replays see the same exception.
+        boolean grows = row.detailWeight() > (old == null ? 0 : old.detailWeight());
+        Slot kept = grows && details + row.detailWeight() > JournalTables.DETAILS_MAX ? row.abridged() : row;
+        tables.slots.put(at(slot), kept);
+        bytes += kept.weight() - (old == null ? 0 : old.weight());
+        details += kept.detailWeight();
+        length = Math.max(length, slot + 1);
+    }
+
+    /** Removes the slots from one on. */
+    final void truncate(int from) {
+        for (int i = from; i < length; i++) {
+            Slot old = tables.slots.remove(at(i));
+            bytes -= old == null ? 0 : old.weight();
+            details -= old == null ? 0 : old.detailWeight();
+        }
+        length = from;
+    }
+
+    final Slot pending(
+            HistoryEntry.Kind kind, String name, Bytes value, @Nullable RecordedArguments arguments, long deadline) {
+        return new Slot(
+                kind, name, Slot.Phase.PENDING, value, null, 0, 0, now, context.token(), arguments, deadline, null);
+    }
+
+    final void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
+        tables.timers.cancel(at(slot));
+        put(slot, old.moved(phase, value, cause, now, context.token()));
+    }
+
+    /** Gives a pending step its outcome, and lets the code go on if it waits for that. */
+    final void fill(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {
+        move(slot, old, phase, value, cause);
+        ended(slot);
+    }
+
+    final void ended(int slot) {
+        if (await == null) {
+            return;
+        }
+        int awaited = await.slot();
+        Slot wanted = slot(awaited);
+        if (awaited == slot) {
+            await = null;
+            proceed();
+        } else if (wanted != null
+                && wanted.kind() == HistoryEntry.Kind.ANY
+                && IntStream.of(Payloads.slots(wanted.value())).anyMatch(member -> member == slot)) {
+            fill(awaited, wanted, Slot.Phase.OK, Payloads.ofSlots(List.of(slot)), null);
+        }
+    }
+
+    final void proceed() {
+        if (state == WorkflowState.WAITING) {
+            state = WorkflowState.RUNNING;
+            token = context.token();
+        }
+        wake = true;
+    }
+}

@@ -1,0 +1,55 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The unread signals of one execution, during apply. */
+record SignalBuffer(JournalTables tables, RunKey key) {
+    private SortedMap<Long, String> unread() {
+        return tables.unread(key);
+    }
+
+    /** Returns the name of each signal, oldest first. */
+    List<String> names() {
+        return List.copyOf(unread().values());
+    }
+
+    boolean full() {
+        return unread().size() >= JournalTables.SIGNALS_MAX;
+    }
+
+    void add(String name, Bytes value) {
+        put(tables.serials.next(), name, value);
+    }
+
+    /** Makes a signal the oldest one again. */
+    void putBack(String name, Bytes value) {
+        put(unread().isEmpty() ? 0 : unread().firstKey() - 1, name, value);
+    }
+
+    private void put(long number, String name, Bytes value) {
+        tables.signals.put(new JournalTables.SignalKey(key, number), new JournalTables.Signal(name, value));
+    }
+
+    /** Removes the oldest signal of a name, and returns its value or null. */
+    @Nullable
+    Bytes take(String name) {
+        for (Map.Entry<Long, String> unread : unread().entrySet()) {
+            if (unread.getValue().equals(name)) {
+                var signal = tables.signals.remove(new JournalTables.SignalKey(key, unread.getKey()));
+                return Objects.requireNonNull(signal).value();
+            }
+        }
+        return null;
+    }
+
+    void clear() {
+        for (long number : List.copyOf(unread().keySet())) {
+            tables.signals.remove(new JournalTables.SignalKey(key, number));
+        }
+    }
+}
