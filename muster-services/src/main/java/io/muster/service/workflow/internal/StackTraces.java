@@ -19,8 +19,8 @@ final class StackTraces {
 
     private static final Pattern PLUMBING = Pattern.compile(
             "(org\\.jboss\\.(weld|invocation|as)|io\\.quarkus\\.arc|org\\.apache\\.webbeans|com\\.ibm\\.(ws|ejs)"
-                    + "|com\\.sun\\.(ejb|enterprise|proxy)|io\\.smallrye\\.faulttolerance|java\\.lang\\.(reflect|invoke)"
-                    + "|jdk\\.(internal\\.reflect|proxy\\d+))\\..*"
+                    + "|com\\.sun\\.(ejb|enterprise|proxy)|io\\.smallrye\\.faulttolerance"
+                    + "|java\\.lang\\.(reflect|invoke)|jdk\\.(internal\\.reflect|proxy\\d+))\\..*"
                     + "|io\\.muster\\.cdi\\.service\\.(BeanAccess|WorkflowBinding|ActivityInterceptor)"
                     + "|io\\.muster\\.service\\.(internal\\.InternalCallers|workflow\\.internal\\.WorkflowCatalog)"
                     + "|.*(\\$\\$_Weld|_Subclass|_ClientProxy|\\$Proxy|\\$\\$Owb).*");

@@ -15,6 +15,11 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
         state.apply(new ShardCommand.Begin(1, 1, 0), LogEntry.at(0));
     }
 
+    /** Raises the shard to the newest command level. */
+    public void upgrade() {
+        state.apply(new ShardCommand.Upgrade(ShardState.LEVEL), LogEntry.at(0));
+    }
+
     /** Applies a command at a time of {@link LogEntry#at}. */
     public R apply(C command, long millis) {
         return part.reply(state.apply(new ShardCommand.Run(part.name(), 0, part.encode(command)), LogEntry.at(millis)));

@@ -165,7 +165,7 @@ public abstract class WorkflowEngineContractFixture {
 
         @Override
         public String nested(String script) throws Exception {
-            return workflows.execute(Scripted.class, context.key(), script, LIMIT);
+            return callerOn(host).execute(Scripted.class, context.key(), script, LIMIT);
         }
     }
 
@@ -185,6 +185,11 @@ public abstract class WorkflowEngineContractFixture {
     }
 
     protected Workflows workflows;
+
+    /** Returns the workflows that code on a node may call. */
+    protected Workflows callerOn(Host host) {
+        return workflows;
+    }
 
     protected final WorkflowHandle<String> start(String key, Script script) {
         if (workflows == null) {

@@ -1,11 +1,14 @@
 package io.muster.service.workflow.internal.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.AppliedShard;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +60,58 @@ class JournalStateTest {
 
         assertEquals(Slot.Phase.TIMED_OUT, phase(0));
         assertEquals(1, tables.unread(KEY).size());
+    }
+
+    private void look(int slot, String name) {
+        JournalCommand.Wait wait = new JournalCommand.Wait(slot, Execution.Mode.CANCELLABLE, false);
+        advance(new JournalCommand.Schedule(slot, HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, 0, wait));
+    }
+
+    private boolean closesAfterALateSignal() {
+        shard.apply(new JournalCommand.Signal(KEY, "go", VALUE), 1);
+        advance(new JournalCommand.End(WorkflowState.COMPLETED, Bytes.EMPTY, "", null));
+        return tables.closed.contains(KEY);
+    }
+
+    @Test
+    void aSignalAfterTheLastLookReopensThatLookAndReturnsLaterSignalsToTheBuffer() {
+        shard.upgrade();
+        shard.apply(new JournalCommand.Signal(KEY, "other", Bytes.of(new byte[] {7})), 0);
+        shard.apply(new JournalCommand.Signal(KEY, "other", Bytes.of(new byte[] {8})), 0);
+        look(0, "go");
+        look(1, "other");
+
+        assertFalse(closesAfterALateSignal());
+        assertEquals(List.of(Slot.Phase.OK, 1), List.of(phase(0), execution().length()));
+        look(1, "other");
+        assertEquals(7, tables.slot(execution().serial(), 1).value().array()[0]);
+        assertEquals(1, tables.unread(KEY).size());
+    }
+
+    @Test
+    void aLookIsNotReopenedAfterAnActivity() {
+        shard.upgrade();
+        look(0, "go");
+        advance(new JournalCommand.Attempted(1, "ship", 1, Bytes.EMPTY, null, -1, null));
+        assertTrue(closesAfterALateSignal());
+    }
+
+    @Test
+    void aLookIsNotReopenedAfterAWaitForAnotherSignal() {
+        shard.upgrade();
+        look(0, "go");
+        JournalCommand.Wait wait = new JournalCommand.Wait(1, Execution.Mode.CANCELLABLE, false);
+        advance(new JournalCommand.Schedule(1, HistoryEntry.Kind.SIGNAL, "override", Bytes.EMPTY, -1, wait));
+        shard.apply(new JournalCommand.Signal(KEY, "override", VALUE), 1);
+        assertTrue(closesAfterALateSignal());
+    }
+
+    @Test
+    void entriesBeforeTheUpgradeCloseOverALateSignalAsTheyDid() {
+        look(0, "go");
+        assertTrue(closesAfterALateSignal());
+        assertEquals("", tables.find(KEY).stall());
+        assertFalse(tables.find(KEY).hasDetails());
     }
 
     @Test
