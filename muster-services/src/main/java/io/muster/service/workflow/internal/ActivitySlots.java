@@ -89,6 +89,7 @@ public final class ActivitySlots {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures have identity
     private synchronized boolean leave(CompletableFuture<Boolean> turn) {
         return waiting.remove(turn);
     }

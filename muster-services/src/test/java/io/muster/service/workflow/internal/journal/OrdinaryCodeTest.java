@@ -331,7 +331,7 @@ class OrdinaryCodeTest extends WorkflowEngineContractFixture {
 
     @Test
     void anAttemptThatFailsWhileItsNodeStopsIsNotRecorded() throws Exception {
-        var run = start("k", (wf, work) -> {
+        start("k", (wf, work) -> {
             work.slow("too late", 4400);
             return "";
         });
@@ -339,7 +339,7 @@ class OrdinaryCodeTest extends WorkflowEngineContractFixture {
         String leader = cluster.on("n1").node().status("muster-shard-0").leaderId();
         cluster.sim().stop(leader);
         pass(Duration.ofSeconds(2));
-        run = cluster.on(cluster.other()).workflows().handle(Scripted.class, "k");
+        var run = cluster.on(cluster.other()).workflows().handle(Scripted.class, "k");
         assertEquals(List.of(), run.history());
         assertEquals(WorkflowState.RUNNING, run.describe().state());
     }
