@@ -39,6 +39,7 @@ final class MixedRun {
         return List.of(
                 new TransferWorkload(keys, tally),
                 new WorkflowWorkload(keys, tally),
+                new BatchWorkload(keys, tally),
                 new TopicWorkload(tally),
                 new ChangeStreamWorkload(keys, tally),
                 new LockWorkload(tally),
