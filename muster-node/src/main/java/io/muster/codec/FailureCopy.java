@@ -12,20 +12,23 @@ import org.jspecify.annotations.Nullable;
  * creates objects, without running the constructors of its subclasses. The JDK exports the factory for this from the
  * module {@code jdk.unsupported}; it is found by reflection, because a custom runtime image may lack that module.
  */
-final class FailureCopy {
+public final class FailureCopy {
     private FailureCopy() {}
+
+    /** Creates an exception with the constructor of one of its superclasses. The fields below that one stay unset. */
+    public static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
+            throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        Constructor<?> constructor =
+                (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                        .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, inherited);
+        return (Throwable) constructor.newInstance(arguments);
+    }
 
     /** Returns a copy with the same fields and this message, or null if the class or the runtime does not allow it. */
     static @Nullable Throwable withMessage(Throwable original, @Nullable String message) {
         try {
-            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-            Constructor<?> constructor =
-                    (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                            .invoke(
-                                    factory.getMethod("getReflectionFactory").invoke(null),
-                                    original.getClass(),
-                                    Throwable.class.getConstructor(String.class));
-            Throwable copy = (Throwable) constructor.newInstance(message);
+            Throwable copy = construct(original.getClass(), Throwable.class.getConstructor(String.class), message);
             for (Class<?> at = original.getClass(); at != null && at != Throwable.class; at = at.getSuperclass()) {
                 for (Field field : at.getDeclaredFields()) {
                     if (!Modifier.isStatic(field.getModifiers())) {

@@ -2,22 +2,33 @@ package io.muster.service.workflow.internal;
 
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.FailureCopy;
 import io.muster.codec.MalformedValueException;
+import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceCodecs;
 import java.lang.reflect.Method;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the exceptions of one activity, and rebuilds them for workflow code that catches them. Thread-safe. */
 final class ActivityExceptions {
     private static final int ENCODED_MAX = 8 << 10;
+    private static final int SQL_STATE_MAX = 20;
+    private static final TypeCodec<Fields> FIELDS = ServiceCodecs.of(Fields.class);
 
     private final Payloads payloads;
     private final Class<?> owner;
     private final List<Class<?>> declared;
     private final Map<Class<?>, FailureCodec> codecs = new ConcurrentHashMap<>();
+
+    /** What a copy needs besides class and message. The codec does not reach the fields of an SQL exception. */
+    record Fields(Bytes encoded, @Nullable String sqlState, int errorCode) {}
 
     ActivityExceptions(Payloads payloads, Method method) {
         this.payloads = payloads;
@@ -49,7 +60,11 @@ final class ActivityExceptions {
             encoded = null;
         }
         // Without its fields, the class and the shortened message still rebuild the exception.
-        return fault.withThrown(encoded == null || encoded.length > ENCODED_MAX ? Bytes.EMPTY : Bytes.of(encoded));
+        Bytes own = encoded == null || encoded.length > ENCODED_MAX ? Bytes.EMPTY : Bytes.of(encoded);
+        Fields fields = thrown instanceof SQLException sql && sql.getSQLState() != null
+                ? new Fields(own, Names.shown(sql.getSQLState(), SQL_STATE_MAX), sql.getErrorCode())
+                : new Fields(own, null, 0);
+        return fault.withThrown(Bytes.of(FIELDS.encode(fields)));
     }
 
     /** Returns a copy of a stored exception if the calling code expects it, and otherwise null. */
@@ -63,20 +78,56 @@ final class ActivityExceptions {
         if (type == null || !mayThrow(type) || !CatchClauses.expect(type)) {
             return null;
         }
-        Exception copy = thrown.size() == 0 ? null : rebuild(type, thrown.array());
-        copy = copy != null ? copy : rebuild(type, FailureCodec.withoutFields(fault.type(), fault.message()));
+        Exception copy = copy(
+                type,
+                fault,
+                thrown.size() == 0
+                        ? new Fields(Bytes.EMPTY, null, 0)
+                        : Objects.requireNonNull(FIELDS.decode(thrown.array())));
         Throwable recorded = fault.recorded();
         if (copy != null && recorded != null) {
             copy.setStackTrace(recorded.getStackTrace());
-            try {
-                copy.initCause(recorded.getCause());
-            } catch (IllegalStateException constructorHasSetTheCause) {
-                if (recorded.getCause() != null) {
-                    copy.addSuppressed(recorded.getCause());
-                }
-            }
+            attach(copy, recorded.getCause());
         }
         return copy;
+    }
+
+    /** A class that narrows or presets its cause cannot take the recorded one, and shows it as suppressed. */
+    private static void attach(Exception copy, @Nullable Throwable cause) {
+        if (cause == null) {
+            return;
+        }
+        try {
+            if (copy.getClass().getMethod("getCause").getReturnType() == Throwable.class) {
+                copy.initCause(cause);
+            } else {
+                copy.addSuppressed(cause);
+            }
+        } catch (IllegalStateException | NoSuchMethodException preset) {
+            copy.addSuppressed(cause);
+        }
+    }
+
+    private @Nullable Exception copy(Class<?> type, Fault fault, Fields fields) {
+        Exception copy = fields.encoded().size() == 0
+                ? null
+                : rebuild(type, fields.encoded().array());
+        copy = copy != null ? copy : rebuild(type, FailureCodec.withoutFields(fault.type(), fault.message()));
+        try {
+            boolean stateLost = fields.sqlState() != null
+                    && !(copy instanceof SQLException sql && fields.sqlState().equals(sql.getSQLState()));
+            if (stateLost && SQLException.class.isAssignableFrom(type)) {
+                var constructor = SQLException.class.getConstructor(String.class, String.class, int.class);
+                return (Exception) FailureCopy.construct(
+                        type, constructor, fault.message(), fields.sqlState(), fields.errorCode());
+            }
+            return copy != null
+                    ? copy
+                    : (Exception)
+                            FailureCopy.construct(type, Throwable.class.getConstructor(String.class), fault.message());
+        } catch (ReflectiveOperationException | RuntimeException notOnThisRuntime) {
+            return copy;
+        }
     }
 
     private @Nullable Exception rebuild(Class<?> type, byte[] encoded) {

@@ -263,6 +263,11 @@ public abstract class WorkflowEngineContract extends WorkflowEngineContractOrdin
         for (String key : List.of("b3", "a1", "b1", "c1", "b2", "b4", "b5")) {
             start(key, (wf, work) -> key.equals("b2") ? "" : wf.receive("never", String.class));
         }
+        for (String key : List.of("b1", "b2", "b3", "b4", "b5")) {
+            reach(
+                    workflows.execution("script", key),
+                    key.equals("b2") ? WorkflowState.COMPLETED : WorkflowState.WAITING);
+        }
         pass(SECOND);
         WorkflowQuery query = WorkflowQuery.ALL.withKeyPrefix("b").withLimit(2);
         assertEquals(List.of("b1", "b2", "b3", "b4", "b5"), all(query));

@@ -26,8 +26,9 @@ final class Transition extends RunEdit {
 
     void advance(JournalCommand.Advance command) {
         status = Objects.requireNonNullElse(command.status(), status);
-        compensating |= command.compensating();
         JournalCommand.Progress progress = command.progress();
+        // Changed code may fail too early and then be parked, although no compensation has run.
+        compensating |= command.compensating() && !(progress instanceof JournalCommand.Park);
         if (!(progress instanceof JournalCommand.Note)
                 && !(progress instanceof JournalCommand.Wait wait && wait.busy())) {
             stall = "";
