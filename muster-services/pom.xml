@@ -17,6 +17,9 @@
   <properties>
     <module.name>io.muster.service</module.name>
     <test.jvms>2</test.jvms>
+    <!-- The version in Quarkus 3.33. -->
+    <agroal.version>3.0.1</agroal.version>
+    <hikari.version>5.1.0</hikari.version>
   </properties>
 
   <dependencies>
@@ -46,6 +49,18 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-pool</artifactId>
+      <version>${agroal.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -13,11 +13,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The statements on {@code muster_fence} and {@code muster_effect}, for PostgreSQL and, in unit tests, H2. */
 final class EffectTables {
+    /** One page of the sweep, in the order of its index. */
+    private static final String OLD_ROWS = "select created, step from muster_effect where shard = ? and created < ?"
+            + " and (created, step) > (?, ?) order by created, step limit ?";
+
+    /**
+     * A server notices a closed socket during a statement only if it is told to check, which PostgreSQL 14 and later
+     * can do on Linux. Elsewhere the statement timeout ends the statement; a shorter one of the application stays.
+     */
+    private static final String LIMITS = """
+            select set_config('idle_in_transaction_session_timeout', ?, true),
+              case when current_setting('statement_timeout')::interval not between '1 ms' and ?::interval
+                then set_config('statement_timeout', ?, true) end,
+              case when current_setting('client_connection_check_interval', true) = '0' and version() like '%linux%'
+                then set_config('client_connection_check_interval', '200', true) end""";
+
     private static final int SWEEP_PAGE = 1000;
+    private static final Duration SWEEP_PAGE_TIME = Duration.ofMinutes(5);
+    private static final Duration CREATION_TIME = Duration.ofSeconds(5);
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private final Connection connection;
     private final boolean postgres;
+
+    private record Row(long created, String key) {}
 
     EffectTables(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
@@ -61,27 +80,43 @@ final class EffectTables {
 
     /** Looks first, because an application may have created the tables and lack the right to create any. */
     void create() throws SQLException {
+        limitTime(CREATION_TIME);
         try {
             execute("select 1 from muster_fence, muster_effect where 1 = 0");
         } catch (SQLException absent) {
             connection.rollback();
-            limitIdleTime(Duration.ofSeconds(5));
+            limitTime(CREATION_TIME);
             if (postgres) {
                 // Concurrent creations of one table fail despite "if not exists".
                 execute("select pg_advisory_xact_lock(hashtext('muster_effect'))");
             }
+            boolean empty = !postgres || lacksEffects();
             execute("create table if not exists muster_fence (shard varchar primary key, token bigint not null)");
             execute("create table if not exists muster_effect (step varchar primary key, shard varchar not null,"
                     + " result bytea, created bigint not null)");
+            if (empty) {
+                execute("create index if not exists " + SweepIndex.DEFINITION);
+            }
         }
         connection.commit();
     }
 
-    /** Makes the database end this transaction if its node freezes, so that the next leader can raise the fence. */
-    void limitIdleTime(Duration timeout) throws SQLException {
+    private boolean lacksEffects() throws SQLException {
+        try (PreparedStatement select = prepare("select to_regclass('muster_effect') is null");
+                ResultSet row = select.executeQuery()) {
+            return row.next() && row.getBoolean(1);
+        }
+    }
+
+    /**
+     * Makes the database end this transaction if its node freezes, so that the next leader can raise the fence, and end
+     * a statement for which nobody waits any longer.
+     */
+    void limitTime(Duration timeout) throws SQLException {
         if (postgres) {
-            long millis = Math.min(timeout.toMillis() + 1000, Integer.MAX_VALUE);
-            execute("select set_config('idle_in_transaction_session_timeout', ?, true)", Long.toString(millis));
+            // The node's own timer comes first, so that a timeout has one cause and one message.
+            String millis = Long.toString(Math.min(timeout.toMillis() + 1000, Integer.MAX_VALUE));
+            execute(LIMITS, millis, millis + " ms", millis);
         }
     }
 
@@ -90,7 +125,7 @@ final class EffectTables {
      * seconds, so that the caller can report the wait.
      */
     boolean raiseFence(String shard, long token, Duration timeout) throws SQLException {
-        limitIdleTime(timeout);
+        limitTime(timeout);
         if (postgres) {
             execute("select set_config('lock_timeout', '2s', true)");
         }
@@ -142,27 +177,38 @@ final class EffectTables {
                 key);
     }
 
+    /** Adds the index of the sweep if the table lacks it. No transaction may be open. */
+    void index() throws SQLException {
+        if (postgres) {
+            new SweepIndex(connection).build();
+        } else {
+            execute("create index if not exists " + SweepIndex.DEFINITION);
+            connection.commit();
+        }
+    }
+
     void sweep(String shard, long before, Predicate<String> obsolete) throws SQLException {
-        List<String> page = List.of("");
+        List<Row> page = List.of(new Row(Long.MIN_VALUE, ""));
         while (!page.isEmpty()) {
-            page = oldKeys(shard, before, page.getLast());
-            for (String key : page.stream().filter(obsolete).toList()) {
-                execute("delete from muster_effect where step = ?", key);
+            limitTime(SWEEP_PAGE_TIME);
+            page = oldRows(shard, before, page.getLast());
+            for (Row row : page) {
+                if (obsolete.test(row.key())) {
+                    execute("delete from muster_effect where step = ?", row.key());
+                }
             }
             connection.commit();
         }
     }
 
-    private List<String> oldKeys(String shard, long before, String after) throws SQLException {
-        String sql =
-                "select step from muster_effect where shard = ? and created < ? and step > ? order by step limit ?";
-        try (PreparedStatement select = prepare(sql, shard, before, after, SWEEP_PAGE);
+    private List<Row> oldRows(String shard, long before, Row after) throws SQLException {
+        try (PreparedStatement select = prepare(OLD_ROWS, shard, before, after.created(), after.key(), SWEEP_PAGE);
                 ResultSet rows = select.executeQuery()) {
-            List<String> keys = new ArrayList<>();
+            List<Row> page = new ArrayList<>();
             while (rows.next()) {
-                keys.add(rows.getString(1));
+                page.add(new Row(rows.getLong(1), rows.getString(2)));
             }
-            return keys;
+            return page;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.internal.sql;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ public final class JdbcSteps implements SqlSteps {
     private static final Duration KEPT = Duration.ofDays(7);
     private static final Duration SWEEP_EVERY = Duration.ofHours(1);
     private static final Duration WARN_EVERY = Duration.ofSeconds(30);
+    private static final Duration INDEX_WARN_EVERY = Duration.ofDays(1);
 
     private final Map<String, Long> fences = new ConcurrentHashMap<>();
     private final Map<String, Long> dueAt = new ConcurrentHashMap<>();
@@ -74,7 +76,7 @@ public final class JdbcSteps implements SqlSteps {
             }
             fences.merge(shard, step.token(), Math::max);
         }
-        tables.limitIdleTime(step.timeout());
+        tables.limitTime(step.timeout());
         long fence = step.token() == 0 ? 0 : tables.fence(shard);
         if (fence > step.token()) {
             return new Fenced();
@@ -106,6 +108,7 @@ public final class JdbcSteps implements SqlSteps {
         int own = cluster.length() + 1;
         host().start("muster-sql-sweep", () -> {
             Result result = new SqlAttempt(host(), SWEEP_EVERY.dividedBy(2)).run(database, tables -> {
+                index(tables);
                 tables.sweep(
                         cluster + "/" + shard,
                         before,
@@ -116,5 +119,24 @@ public final class JdbcSteps implements SqlSteps {
                 Driver.LOG.log(Level.DEBUG, "muster_effect was not swept: {0}", stalled.reason());
             }
         });
+    }
+
+    /** The sweep works without the index, so a failure is only reported. */
+    private void index(EffectTables tables) {
+        if (!due("index", SWEEP_EVERY)) {
+            return;
+        }
+        try {
+            tables.index();
+        } catch (SQLException e) {
+            if (due("index warning", INDEX_WARN_EVERY)) {
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0867 muster_effect lacks the index of the hourly sweep ({0}): as the owner of the"
+                                + " table, run: create index concurrently {1}",
+                        Names.shown(e.toString(), 300),
+                        SweepIndex.DEFINITION);
+            }
+        }
     }
 }

@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -20,6 +22,12 @@ import javax.sql.DataSource;
 final class SqlAttempt {
     /** Serialization failure and deadlock: the database has rolled back, and asks for a repetition. */
     private static final Set<String> REPEATABLE = Set.of("40001", "40P01");
+
+    /**
+     * The states that report the loss of an open connection, the end of its session or the end of the server, and the
+     * codes of H2 for these. The state 08003 is absent, because it also follows when a pool has closed the connection.
+     */
+    private static final Pattern CONNECTION_LOST = Pattern.compile("0800[067]|08S01|57P0.|25P0[34]|90067|90098|90121");
 
     private static final int CAUSES_MAX = 20;
 
@@ -41,23 +49,55 @@ final class SqlAttempt {
     SqlSteps.Result run(DataSource source, Body body) {
         SqlSteps.Result result = null;
         try (Connection connection = source.getConnection()) {
-            host.start("muster-sql-timeout", () -> abortWhenLate(connection));
+            Connection physical = physical(connection);
+            host.start("muster-sql-timeout", () -> abortWhenLate(physical));
             try {
                 boolean autoCommit = connection.getAutoCommit();
                 connection.setAutoCommit(false);
                 try {
                     result = body.run(new EffectTables(connection));
                 } finally {
-                    connection.rollback();
-                    connection.setAutoCommit(autoCommit);
+                    restore(connection, autoCommit);
                 }
             } finally {
                 finish();
+            }
+            if (timedOut) {
+                // The abort may have come after the last use, and a pool learns of it only through an error.
+                rolledBack(connection);
             }
             return result;
         } catch (SQLException | RuntimeException e) {
             // A result that was reached stands, even if the connection breaks afterwards.
             return result != null ? result : stalled(e);
+        }
+    }
+
+    /** Returns the driver's connection. Agroal never takes back a connection whose wrapper was aborted. */
+    private static Connection physical(Connection connection) {
+        try {
+            return Objects.requireNonNullElse(connection.unwrap(Connection.class), connection);
+        } catch (SQLException e) {
+            return connection;
+        }
+    }
+
+    /** Does not throw, because its error would hide the one that broke the connection. */
+    private static void restore(Connection connection, boolean autoCommit) {
+        try {
+            connection.rollback();
+            connection.setAutoCommit(autoCommit);
+        } catch (SQLException e) {
+            Driver.LOG.log(Level.DEBUG, "a connection was not reset", e);
+        }
+    }
+
+    private static boolean rolledBack(Connection connection) {
+        try {
+            connection.rollback();
+            return true;
+        } catch (SQLException e) {
+            return false;
         }
     }
 
@@ -99,9 +139,9 @@ final class SqlAttempt {
             if (timedOut) {
                 return late();
             }
-            // This throws if the connection was lost, which is no failure of the step.
-            tables.connection().rollback();
-            return repeatable(e) ? stalled(e) : new SqlSteps.Failed(e);
+            // A failed rollback alone proves nothing: a pool also closes a connection after some wrong statements.
+            boolean lost = !rolledBack(tables.connection()) && hasState(e, CONNECTION_LOST.asMatchPredicate());
+            return lost || hasState(e, REPEATABLE::contains) ? stalled(e) : new SqlSteps.Failed(e);
         }
         tables.connection().commit();
         return new SqlSteps.Committed(result);
@@ -111,11 +151,10 @@ final class SqlAttempt {
         return new SqlSteps.Failed(new TimeoutException("the step did not finish within " + timeout));
     }
 
-    private static boolean repeatable(Throwable failure) {
+    private static boolean hasState(Throwable failure, Predicate<String> state) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
-                .anyMatch(cause ->
-                        cause instanceof SQLException sql && REPEATABLE.contains(String.valueOf(sql.getSQLState())));
+                .anyMatch(cause -> cause instanceof SQLException sql && state.test(String.valueOf(sql.getSQLState())));
     }
 
     private static SqlSteps.Stalled stalled(Throwable cause) {

@@ -45,10 +45,15 @@ class JdbcStepsTest {
         return h2;
     }
 
+    /** Returns the source that the steps under test use. */
+    DataSource pooled() throws SQLException {
+        return database;
+    }
+
     @BeforeEach
     void createLedger() throws SQLException {
         database = newDatabase();
-        steps = node(database);
+        steps = node(pooled());
         execute("create table ledger (id int)");
     }
 
@@ -85,8 +90,9 @@ class JdbcStepsTest {
 
             @Override
             public Thread start(String name, Runnable task) {
-                threads.add(Thread.startVirtualThread(task));
-                return threads.getLast();
+                Thread thread = Thread.startVirtualThread(task);
+                threads.add(thread);
+                return thread;
             }
 
             @Override
@@ -101,6 +107,12 @@ class JdbcStepsTest {
             }
         });
         return made;
+    }
+
+    void awaitBackgroundWork() throws InterruptedException {
+        for (Thread thread : threads) {
+            thread.join();
+        }
     }
 
     static SqlSteps.Step step(long token, String key) {
@@ -157,6 +169,18 @@ class JdbcStepsTest {
     }
 
     @Test
+    void theErrorOfTheWorkDecidesWhetherAClosedConnectionWasLost() {
+        for (String state : List.of("0A000", "08003", "08006")) {
+            SqlSteps.Result result = steps.run(step(1, "a"), connection -> {
+                connection.unwrap(Connection.class).close();
+                throw new SQLException("the error of the work", state);
+            });
+            assertEquals(state.equals("08006"), result instanceof SqlSteps.Stalled, state);
+            assertTrue(result.toString().contains("the error of the work"), result::toString);
+        }
+    }
+
+    @Test
     void aLostAnswerToTheCommitRepeatsNoSql() {
         DataSource lossy = proxy(DataSource.class, (source, get, none) -> {
             Connection real = database.getConnection();
@@ -179,14 +203,22 @@ class JdbcStepsTest {
     }
 
     @Test
+    void theSweepPassesSeveralPagesOfRowsOfOneMillisecond() throws Exception {
+        steps.run(step(1, "e/young"), JdbcStepsTest::book);
+        execute("insert into muster_effect (step, shard, created) select 'test/e/' || n, 'test/shard', 5"
+                + " from generate_series(1, 1500) as numbers(n)");
+        steps.sweep("shard", "e/", key -> !key.endsWith("99"));
+        awaitBackgroundWork();
+        assertEquals(1501 - 15, rows("muster_effect"));
+    }
+
+    @Test
     void theSweepDeletesOnlyOldRowsThatAreNotOpen() throws InterruptedException {
         List.of("e/done", "e/open", "w/other").forEach(key -> steps.run(step(1, key), JdbcStepsTest::book));
         clockOffset = Duration.ofDays(8);
         steps.run(step(1, "e/young"), JdbcStepsTest::book);
         steps.sweep("shard", "e/", "e/open"::equals);
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        awaitBackgroundWork();
         assertEquals(List.of(3, 0), List.of(rows("muster_effect"), rows("muster_effect where step = 'test/e/done'")));
     }
 }
