@@ -9,7 +9,10 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class Activation {
     final ArrayDeque<Job> mailbox = new ArrayDeque<>();
     final Set<String> delivering = new HashSet<>();
+    /** The best-effort calls of other entities that wait or run here, by their ids. */
+    final Map<String, Job> nested = new HashMap<>();
+
+    final Set<Waiting> waits = new LinkedHashSet<>();
+    /** The wait that timed out in a failed delivery. The next delivery resumes it, so it lasts through the back-off. */
+    @Nullable
+    Waiting resumedWait;
+
     int threads;
     int bestEffortRunning;
     int openStreams;
@@ -38,7 +49,13 @@ final class Activation {
 
         /** Tells the caller, if any, that the job will not run. */
         default void refuse() {}
+
+        /** Tells the caller that the job was removed at its request. */
+        default void withdraw() {}
     }
+
+    /** A wait of this entity, with the id of the call that it serves meanwhile; that id may be empty. */
+    record Waiting(String serving, NestedRequest.Wait on) {}
 
     Activation(Address address, EntityModel model) {
         this.address = address;
@@ -59,7 +76,7 @@ final class Activation {
     }
 
     boolean idle() {
-        return threads == 0 && mailbox.isEmpty() && openStreams == 0;
+        return threads == 0 && mailbox.isEmpty() && delivering.isEmpty() && openStreams == 0;
     }
 
     @Nullable

@@ -16,6 +16,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One delivery of a persisted call, up to the entry that records its outcome. */
 final class Delivery implements Activation.Job {
@@ -31,6 +32,7 @@ final class Delivery implements Activation.Job {
     private final Activation entity;
     private final Inboxes.Message message;
     private final RpcMethod method;
+    private @Nullable Turn lastTurn;
 
     Delivery(EntityWorker worker, Activation entity, Inboxes.Message message, RpcMethod method) {
         this.worker = worker;
@@ -82,7 +84,9 @@ final class Delivery implements Activation.Job {
         if (!leader.active()) {
             throw new InterruptedException();
         }
-        return new Turn(worker, entity, message, message.call().callers());
+        lastTurn =
+                new Turn(worker, entity, message, message.id(), message.call().callers());
+        return lastTurn;
     }
 
     private InboxCommand.Done invoke(Turn turn) throws Exception {
@@ -144,10 +148,20 @@ final class Delivery implements Activation.Job {
         }
         long backoff = (long)
                 Math.min(BACKOFF_MAX_MILLIS, BACKOFF_FIRST_MILLIS * Math.pow(BACKOFF_FACTOR, message.failures()));
-        return new InboxCommand.Failed(
-                message.id(),
-                Names.shown(thrown.toString(), 500),
-                delivery >= entity.type().maxDeliveries() ? -1 : backoff);
+        boolean dead = delivery >= entity.type().maxDeliveries() || wouldRepeatCycle(thrown);
+        Activation.Waiting resumed = dead || lastTurn == null ? null : lastTurn.timedOutWait();
+        worker.change(() -> entity.resumedWait = resumed);
+        return new InboxCommand.Failed(message.id(), Names.shown(thrown.toString(), 500), dead ? -1 : backoff);
+    }
+
+    /** An entity that waits for this message, or for one behind it, would still wait at the next delivery. */
+    private boolean wouldRepeatCycle(Throwable thrown) {
+        if (!NestedWait.reportsCycle(thrown) && (lastTurn == null || !lastTurn.hasEndedCycle())) {
+            return false;
+        }
+        return entity.type().concurrency() == 1
+                ? leader.read(inboxes -> inboxes.holdsNestedCall(entity.address()))
+                : !message.call().callers().isEmpty();
     }
 
     @Override

@@ -48,15 +48,18 @@ final class DirectCalls {
         return worker.leader().node().host();
     }
 
-    /** Completes the response now or from the entity's thread. This waits for a quorum. */
-    void serve(DirectRequest request, CompletableFuture<DirectResponse> response) {
+    /**
+     * Completes the response now or from the entity's thread. This waits for a quorum. The id is empty unless an
+     * entity waits for the response.
+     */
+    void serve(DirectRequest request, String id, CompletableFuture<DirectResponse> response) {
         switch (request) {
-            case DirectRequest.Invoke invoke -> invoke(invoke, response);
-            case DirectRequest.Pull pull -> pull(pull, response);
+            case DirectRequest.Invoke invoke -> invoke(invoke, id, response);
+            case DirectRequest.Pull pull -> pull(pull, id, response);
         }
     }
 
-    private void invoke(DirectRequest.Invoke request, CompletableFuture<DirectResponse> response) {
+    private void invoke(DirectRequest.Invoke request, String id, CompletableFuture<DirectResponse> response) {
         InboxCommand.Call call = request.call();
         long deadline = Waits.deadline(host(), Duration.ofMillis(request.millis()));
         EntityModel model = worker.registry().find(call.to().type());
@@ -84,37 +87,55 @@ final class DirectCalls {
                 }
                 post(
                         entity,
+                        id,
                         response,
                         () -> request.tell() || Waits.left(host(), deadline).isPositive()
-                                ? run(entity, method, call.callers(), () -> begin(entity, method, request))
+                                ? run(entity, method, id, call.callers(), () -> begin(entity, method, request))
                                 : new DirectResponse.Refused("it is busy"));
             }
         });
     }
 
-    private void post(Activation entity, CompletableFuture<DirectResponse> response, Supplier<DirectResponse> code) {
-        entity.mailbox.add(new Activation.Job() {
+    private void post(
+            Activation entity, String id, CompletableFuture<DirectResponse> response, Supplier<DirectResponse> code) {
+        Activation.Job job = new Activation.Job() {
             @Override
             public void run() {
                 DirectResponse result = new DirectResponse.Interrupted();
                 try {
                     result = worker.leader().active() ? code.get() : MOVED;
                 } finally {
-                    response.complete(result);
+                    end(result);
                 }
             }
 
             @Override
             public void refuse() {
-                response.complete(MOVED);
+                end(MOVED);
             }
-        });
+
+            @Override
+            public void withdraw() {
+                end(new DirectResponse.Withdrawn());
+            }
+
+            private void end(DirectResponse result) {
+                if (!id.isEmpty()) {
+                    worker.change(() -> entity.nested.remove(id));
+                }
+                response.complete(result);
+            }
+        };
+        entity.mailbox.add(job);
+        if (!id.isEmpty()) {
+            entity.nested.put(id, job);
+        }
         worker.dispatch(entity);
     }
 
     private DirectResponse run(
-            Activation entity, RpcMethod method, List<Address> callers, Callable<DirectResponse> code) {
-        Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, callers).attempt(code);
+            Activation entity, RpcMethod method, String id, List<Address> callers, Callable<DirectResponse> code) {
+        Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, id, callers).attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
         if (failure == null) {
@@ -164,7 +185,7 @@ final class DirectCalls {
         }
     }
 
-    private void pull(DirectRequest.Pull request, CompletableFuture<DirectResponse> response) {
+    private void pull(DirectRequest.Pull request, String id, CompletableFuture<DirectResponse> response) {
         worker.change(() -> {
             OpenStream waiting =
                     request.token() == worker.leader().token() && !ended ? streams.get(request.stream()) : null;
@@ -172,14 +193,14 @@ final class DirectCalls {
                 response.complete(MOVED);
                 return;
             }
-            post(waiting.entity(), response, () -> {
+            post(waiting.entity(), id, response, () -> {
                 OpenStream stream = worker.<@Nullable OpenStream>locked(() -> streams.remove(request.stream()));
                 if (stream != null && request.close()) {
                     close(stream);
                 }
                 return stream == null || request.close()
                         ? MOVED
-                        : run(stream.entity(), stream.method(), List.of(), () -> page(request.stream(), stream));
+                        : run(stream.entity(), stream.method(), id, List.of(), () -> page(request.stream(), stream));
             });
         });
     }
@@ -203,6 +224,7 @@ final class DirectCalls {
                 .forEach(number -> pull(
                         new DirectRequest.Pull(
                                 worker.leader().shard(), worker.leader().token(), number, true),
+                        "",
                         new CompletableFuture<>()));
     }
 

@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,7 @@ final class DirectClient {
             String node = shards.leader(shard).orElse(null);
             DirectResponse response = node == null
                     ? new DirectResponse.Refused("its shard has no leader")
-                    : send(node, new DirectRequest.Invoke(shard, call, tell, left.toMillis()), left);
+                    : send(node, call.to(), new DirectRequest.Invoke(shard, call, tell, left.toMillis()), left);
             if (!(response instanceof DirectResponse.Refused refused)) {
                 return tell && response instanceof DirectResponse.Returned
                         ? null
@@ -104,14 +105,12 @@ final class DirectClient {
                 event + " during " + target.method().name() + ", which may have run: call it again if that is safe");
     }
 
-    private DirectResponse send(String node, DirectRequest request, Duration limit) {
-        CompletableFuture<byte[]> answer =
-                shards.node().requests().send(node, DirectRequest.TOPIC, DirectRequest.CODEC.encode(request), limit);
+    private DirectResponse send(String node, Address to, DirectRequest request, Duration limit) {
+        Turn turn = request instanceof DirectRequest.Invoke invoke && invoke.tell() ? null : Turn.current();
         try {
-            if (!Waits.done(host, answer, limit.plus(Driver.IDLE))) {
-                throw new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + node + "' did not answer");
-            }
-            return Objects.requireNonNull(DirectResponse.CODEC.decode(Waits.result(answer)));
+            return turn == null ? sendPlain(node, request, limit) : sendNested(node, to, request, limit, turn);
+        } catch (NestedWait.CycleException e) {
+            throw e.failure();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ServiceException(
@@ -124,6 +123,45 @@ final class DirectClient {
             }
             throw e;
         }
+    }
+
+    private DirectResponse sendPlain(String node, DirectRequest request, Duration limit) throws InterruptedException {
+        CompletableFuture<byte[]> answer =
+                shards.node().requests().send(node, DirectRequest.TOPIC, DirectRequest.CODEC.encode(request), limit);
+        return response(answer, limit.plus(Driver.IDLE)).orElseThrow(() -> noResponse(node));
+    }
+
+    private DirectResponse sendNested(String node, Address to, DirectRequest request, Duration limit, Turn turn)
+            throws InterruptedException, NestedWait.CycleException {
+        String id = turn.newId();
+        byte[] body = NestedRequest.CODEC.encode(new NestedRequest.Send(id, request));
+        CompletableFuture<byte[]> answer = shards.node().requests().send(node, NestedRequest.TOPIC, body, limit);
+        NestedWait wait = new NestedWait(shards, turn, new NestedRequest.Call(request.shard(), to, id, false));
+        try {
+            DirectResponse response = wait.await(limit.plus(Driver.IDLE), pause -> response(answer, pause))
+                    .orElseThrow(() -> noResponse(node));
+            if (response instanceof DirectResponse.Withdrawn) {
+                wait.failIfWithdrawnHere();
+            }
+            return response;
+        } catch (RequestException e) {
+            if (e.reason() != RequestException.Reason.NOT_SERVED) {
+                throw e;
+            }
+            // The node runs an earlier release.
+            return sendPlain(node, request, limit);
+        }
+    }
+
+    private Optional<DirectResponse> response(CompletableFuture<byte[]> answer, Duration limit)
+            throws InterruptedException {
+        return Waits.done(host, answer, limit)
+                ? Optional.ofNullable(DirectResponse.CODEC.decode(Waits.result(answer)))
+                : Optional.empty();
+    }
+
+    private static RequestException noResponse(String node) {
+        return new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + node + "' did not answer");
     }
 
     /** The caller's end of a stream. */
@@ -153,7 +191,7 @@ final class DirectClient {
                 // After a lost page the stream must not go on with the next one.
                 page = new DirectResponse.Page(0, page.stream(), List.of());
                 next = 0;
-                DirectResponse response = send(target.node(), request, target.timeout());
+                DirectResponse response = send(target.node(), target.address(), request, target.timeout());
                 if (response instanceof DirectResponse.Threw threw) {
                     Throwable thrown = target.method().decodeFailure(threw.failure());
                     throw thrown instanceof RuntimeException unchecked

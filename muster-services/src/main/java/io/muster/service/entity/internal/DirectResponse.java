@@ -25,6 +25,9 @@ sealed interface DirectResponse {
     /** The leader lacks the type or the method. */
     record NotKnown() implements DirectResponse {}
 
+    /** The call was removed before it began. Only a {@link NestedRequest.Send} gets this response. */
+    record Withdrawn() implements DirectResponse {}
+
     /** The shard moved while the method ran. */
     record Interrupted() implements DirectResponse {}
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the entities of one node on its shards. */
@@ -54,7 +55,11 @@ public final class EntityModule implements ServiceModule {
             }));
             return worker;
         });
-        node.requests().serve(DirectRequest.TOPIC, body -> serve(node.host(), body));
+        node.requests()
+                .serve(
+                        DirectRequest.TOPIC,
+                        body -> serve(node.host(), Objects.requireNonNull(DirectRequest.CODEC.decode(body)), ""));
+        node.requests().serve(NestedRequest.TOPIC, body -> serveNested(node.host(), body));
         node.telemetry().gauge("muster_entities_active", registry.instances()::get);
         for (StoredMessage.State state : StoredMessage.State.values()) {
             node.telemetry()
@@ -66,8 +71,41 @@ public final class EntityModule implements ServiceModule {
         }
     }
 
-    private CompletableFuture<byte[]> serve(Host host, byte[] body) {
-        DirectRequest request = Objects.requireNonNull(DirectRequest.CODEC.decode(body));
+    private CompletableFuture<byte[]> serveNested(Host host, byte[] body) {
+        return switch (Objects.requireNonNull(NestedRequest.CODEC.decode(body))) {
+            case NestedRequest.Send send -> serve(host, send.request(), send.id());
+            case NestedRequest.Probe probe ->
+                answer(
+                                host,
+                                probe.call(),
+                                NestedRequest.Standing.FREE,
+                                (calls, result) -> result.complete(calls.standing(probe.call())))
+                        .thenApply(NestedRequest.Standing.CODEC::encode);
+            case NestedRequest.Withdraw withdraw ->
+                answer(host, withdraw.call(), false, (calls, result) -> calls.withdraw(withdraw.call(), result))
+                        .thenApply(removed -> new byte[] {(byte) (removed ? 1 : 0)});
+        };
+    }
+
+    /** Answers on a new thread, because the worker's lock may be taken. */
+    private <T> CompletableFuture<T> answer(
+            Host host, NestedRequest.Call call, T withoutLeader, BiConsumer<NestedCalls, CompletableFuture<T>> code) {
+        EntityWorker worker = workers.get(call.shard());
+        if (worker == null) {
+            return CompletableFuture.completedFuture(withoutLeader);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        host.start("muster-entity-call", () -> {
+            try {
+                code.accept(worker.nested(), result);
+            } catch (MusterException e) {
+                result.complete(withoutLeader);
+            }
+        });
+        return result;
+    }
+
+    private CompletableFuture<byte[]> serve(Host host, DirectRequest request, String id) {
         CompletableFuture<DirectResponse> response = new CompletableFuture<>();
         EntityWorker worker = workers.get(request.shard());
         if (worker == null) {
@@ -75,7 +113,7 @@ public final class EntityModule implements ServiceModule {
         } else {
             host.start("muster-entity-call", () -> {
                 try {
-                    worker.direct().serve(request, response);
+                    worker.direct().serve(request, id, response);
                 } catch (MusterException e) {
                     response.complete(
                             new DirectResponse.Refused("its leader cannot reach a quorum (" + e.code() + ")"));

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ final class EntityWorker implements PartWorker {
     private final SqlSteps sql;
     private final Host host;
     private final DirectCalls direct;
+    private final NestedCalls nested;
+    private final AtomicLong lastId = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     /** In the order of their last use. */
     private final LinkedHashMap<Address, Activation> entities = new LinkedHashMap<>();
@@ -47,6 +50,7 @@ final class EntityWorker implements PartWorker {
         this.sql = sql;
         this.host = leader.node().host();
         this.direct = new DirectCalls(this);
+        this.nested = new NestedCalls(this);
     }
 
     ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader() {
@@ -63,6 +67,21 @@ final class EntityWorker implements PartWorker {
 
     DirectCalls direct() {
         return direct;
+    }
+
+    NestedCalls nested() {
+        return nested;
+    }
+
+    /** Returns an id that no other worker in the cluster returns. */
+    String newId() {
+        return leader.shard().name() + "/" + leader.token() + "/" + lastId.incrementAndGet();
+    }
+
+    /** Returns the entity if it is in memory. Needs the lock. */
+    @Nullable
+    Activation find(Address address) {
+        return entities.get(address);
     }
 
     void count(Activation entity, String outcome) {
@@ -190,6 +209,7 @@ final class EntityWorker implements PartWorker {
                 message == null ? null : entity.model().method(message.call().method());
         if (message != null && method != null) {
             entity.mailboxFirst = true;
+            entity.resumedWait = null;
             entity.delivering.add(message.id());
             return new Delivery(this, entity, message, method);
         }
@@ -261,7 +281,7 @@ final class EntityWorker implements PartWorker {
                 () -> {
                     boolean gone = false;
                     try {
-                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, List.of()).attempt(entity::mayGo);
+                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, "", List.of()).attempt(entity::mayGo);
                         if (asked.failure() != null) {
                             Driver.LOG.log(
                                     Level.WARNING,

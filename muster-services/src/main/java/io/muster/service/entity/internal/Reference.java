@@ -1,12 +1,10 @@
 package io.muster.service.entity.internal;
 
-import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
-import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
@@ -157,10 +155,11 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             service.shards().verify(shard.group());
             return turn.tell(shard, enqueue);
         }
-        Host host = service.shards().node().host();
-        long deadline = Waits.deadline(host, options.timeout());
-        Inboxes.Receipt receipt = service.stored().store(shard, enqueue, key, options.timeout());
-        return tell ? receipt.id() : service.stored().awaitReply(shard, receipt, method, Waits.left(host, deadline));
+        return tell
+                ? service.stored()
+                        .store(shard, enqueue, key, "", options.timeout())
+                        .id()
+                : service.stored().call(shard, enqueue, key, method, options.timeout());
     }
 
     private void check(RpcMethod method, boolean fromEntity, List<Address> callers) {

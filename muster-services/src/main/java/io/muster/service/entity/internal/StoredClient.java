@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal;
 
+import io.muster.Host;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.ServiceException;
@@ -9,6 +10,7 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +38,33 @@ final class StoredClient {
                         : shards.node().config().sessions().idempotencyWindow().toMillis());
     }
 
-    Inboxes.Receipt store(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, Duration timeout) {
+    /** Stores a call and returns its result. */
+    @Nullable
+    Object call(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, RpcMethod method, Duration timeout)
+            throws Throwable {
+        Host host = shards.node().host();
+        long deadline = Waits.deadline(host, timeout);
+        String replaced = "";
+        while (true) {
+            Inboxes.Receipt receipt = store(shard, enqueue, key, replaced, timeout);
+            Object found = await(shard, enqueue.call().to(), receipt, Waits.left(host, deadline));
+            if (!withdrawn(found)) {
+                return result(found, receipt, method);
+            }
+            // The key names a call that never ran. Every repetition derives the same key for its replacement.
+            replaced = "\0" + receipt.id();
+        }
+    }
+
+    private static boolean withdrawn(Object found) {
+        return found instanceof Replies.Reply reply
+                && reply.kind() == Replies.Kind.DROPPED
+                && reply.body().equals(Replies.WITHDRAWN);
+    }
+
+    /** Stores a call. The suffix of the key is empty unless the call replaces a withdrawn one. */
+    Inboxes.Receipt store(
+            ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, String suffix, Duration timeout) {
         shards.checkRoom(
                 shard, (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size());
         try {
@@ -45,7 +73,7 @@ final class StoredClient {
                     enqueue,
                     WriteOptions.of(timeout)
                             .withIdempotencyKey(
-                                    key == null ? null : scoped(enqueue.call().to(), key)));
+                                    key == null ? null : scoped(enqueue.call().to(), key + suffix)));
         } catch (IdempotencyConflictException e) {
             throw new IdempotencyConflictException(
                     String.valueOf(key), e.commandId().orElseThrow());
@@ -65,19 +93,31 @@ final class StoredClient {
     }
 
     /** The call is stored, so no failure to hear of it may be reported as definite. */
-    @Nullable
-    Object awaitReply(ShardId shard, Inboxes.Receipt receipt, RpcMethod method, Duration limit) throws Throwable {
-        Object found;
+    private Object await(ShardId shard, Address to, Inboxes.Receipt receipt, Duration limit) {
+        NestedWait.Outcome<Object> ending = pause ->
+                shards.await(shard, InboxQueries.ENDING, receipt, pause).map(StoredClient::outcome);
+        Turn turn = Turn.current();
+        NestedWait wait = turn == null
+                ? null
+                : new NestedWait(shards, turn, new NestedRequest.Call(shard, to, receipt.id(), true));
         try {
-            found = shards.await(shard, InboxQueries.ENDING, receipt, limit)
-                    .map(StoredClient::outcome)
+            Object found = (wait == null ? ending.await(limit) : wait.await(limit, ending))
                     .orElse("has no reply yet, and will be delivered");
+            if (wait != null && withdrawn(found)) {
+                wait.failIfWithdrawnHere();
+            }
+            return found;
+        } catch (NestedWait.CycleException e) {
+            throw e.failure();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            found = "will be delivered, but its caller was interrupted";
+            return "will be delivered, but its caller was interrupted";
         } catch (MusterException e) {
-            found = "will be delivered, but this node cannot wait for it (" + e.code() + ")";
+            return "will be delivered, but this node cannot wait for it (" + e.code() + ")";
         }
+    }
+
+    private static @Nullable Object result(Object found, Inboxes.Receipt receipt, RpcMethod method) throws Throwable {
         if (found instanceof Inboxes.Message dead) {
             throw new DeadLetterException(dead.id(), dead.failure());
         }

@@ -27,20 +27,29 @@ final class Turn {
     private final EntityWorker worker;
     private final Activation entity;
     private final Inboxes.@Nullable Message message;
+    private final String serving;
     private final List<Address> callers;
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private @Nullable Bytes saved;
     private @Nullable Connection connection;
     private long tellBytes;
+    private Activation.@Nullable Waiting timedOut;
+    private boolean endedCycle;
 
     /** The result of user code, or what it has thrown. */
     record Ending<R>(@Nullable R value, @Nullable Throwable failure) {}
 
-    Turn(EntityWorker worker, Activation entity, Inboxes.@Nullable Message message, List<Address> callers) {
+    Turn(
+            EntityWorker worker,
+            Activation entity,
+            Inboxes.@Nullable Message message,
+            String serving,
+            List<Address> callers) {
         this.worker = worker;
         this.entity = entity;
         this.message = message;
+        this.serving = serving;
         this.callers = callers;
     }
 
@@ -83,6 +92,34 @@ final class Turn {
     /** Returns the entities that wait while this one calls another. */
     List<Address> chain() {
         return Stream.concat(callers.stream(), Stream.of(address())).toList();
+    }
+
+    String newId() {
+        return worker.newId();
+    }
+
+    void beginWait(NestedRequest.Wait wait) {
+        worker.change(() -> entity.waits.add(new Activation.Waiting(serving, wait)));
+    }
+
+    void endWait(NestedRequest.Wait wait, boolean late) {
+        Activation.Waiting waiting = new Activation.Waiting(serving, wait);
+        worker.change(() -> entity.waits.remove(waiting));
+        timedOut = late && wait.call().persisted() ? waiting : null;
+    }
+
+    /** Returns the last wait of this turn if it was for a persisted call and has timed out. */
+    Activation.@Nullable Waiting timedOutWait() {
+        return timedOut;
+    }
+
+    void endedCycle() {
+        endedCycle = true;
+    }
+
+    /** Returns whether a call of this turn has failed in order to end a cycle. */
+    boolean hasEndedCycle() {
+        return endedCycle;
     }
 
     @SuppressWarnings("unchecked") // Class.cast refuses a primitive class

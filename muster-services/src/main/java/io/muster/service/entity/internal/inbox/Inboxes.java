@@ -69,7 +69,8 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
             long since,
             int failures,
             String failure) {
-        boolean inInbox() {
+        /** Returns whether the message is neither delayed nor dead. */
+        public boolean inInbox() {
             return state == StoredMessage.State.QUEUED || state == StoredMessage.State.RETRYING;
         }
     }
@@ -259,6 +260,20 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
             }
         }
         return null;
+    }
+
+    /** Returns the first message of an inbox, or null. */
+    public @Nullable Message first(Address address) {
+        TreeMap<Long, String> inbox = inboxes.get(address);
+        return inbox == null ? null : messages.require(inbox.firstEntry().getValue());
+    }
+
+    /** Returns whether an inbox holds a call that an entity has made in order to wait for it. */
+    public boolean holdsNestedCall(Address address) {
+        TreeMap<Long, String> inbox = inboxes.get(address);
+        return inbox != null
+                && inbox.values().stream()
+                        .anyMatch(id -> !messages.require(id).call().callers().isEmpty());
     }
 
     /** Returns the entities whose inbox is not empty. */

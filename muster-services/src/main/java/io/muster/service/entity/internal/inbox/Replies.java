@@ -14,6 +14,9 @@ public final class Replies {
     /** How long the reply to a call without a key is kept, in milliseconds. */
     public static final long BRIEFLY = 60_000;
 
+    /** The body of a {@link Kind#DROPPED} reply whose call was withdrawn from a cycle before it began. */
+    public static final Bytes WITHDRAWN = Bytes.of(new byte[] {1});
+
     /** Callers read their replies within moments, so a busy shard need not hold a whole minute of them. */
     private static final int BRIEF_MAX = 8192;
 

@@ -1,0 +1,105 @@
+package io.muster.service.entity.internal;
+
+import io.muster.service.entity.internal.NestedRequest.Standing;
+import io.muster.service.entity.internal.NestedRequest.Wait;
+import io.muster.service.entity.internal.inbox.Address;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides whether one wait must fail to end a deadlock. Every wait searches for itself, and all rank the waits of a
+ * deadlock in the same way, so only one of them fails.
+ */
+final class CycleSearch {
+    private static final int WAITS_MAX = 10_000;
+
+    private static final Comparator<Wait> ORDER =
+            Comparator.comparing(Wait::from).thenComparing(Wait::id);
+
+    private final Wait own;
+    private final Function<NestedRequest.Call, Standing> probe;
+    private final Map<Wait, Standing> seen = new LinkedHashMap<>();
+
+    /** A cycle, from the entity that must give up back to that entity. */
+    record Cycle(List<Address> path, boolean withdrawable) {}
+
+    private CycleSearch(Wait own, Function<NestedRequest.Call, Standing> probe) {
+        this.own = own;
+        this.probe = probe;
+    }
+
+    /** Returns the cycle that a wait must end, or empty if there is none or another wait must end it. */
+    static Optional<Cycle> find(Wait own, Function<NestedRequest.Call, Standing> probe) {
+        CycleSearch search = new CycleSearch(own, probe);
+        return search.explore() ? search.cycle().filter(cycle -> search.unchanged()) : Optional.empty();
+    }
+
+    /** Follows all waits that hold up the own one. Returns false if one can go on or ranks before the own one. */
+    private boolean explore() {
+        ArrayDeque<Wait> open = new ArrayDeque<>(List.of(own));
+        for (Wait wait = open.poll(); wait != null; wait = open.poll()) {
+            if (seen.containsKey(wait)) {
+                continue;
+            }
+            Standing standing = probe.apply(wait.call());
+            seen.put(wait, standing);
+            if (standing.behind().isEmpty() || ranksFirst(wait, standing) || seen.size() > WAITS_MAX) {
+                return false;
+            }
+            standing.behind().stream().filter(next -> !seen.containsKey(next)).forEach(open::add);
+        }
+        return true;
+    }
+
+    /** A call that can be withdrawn is preferred, because its failure leaves no effect behind. */
+    private boolean ranksFirst(Wait other, Standing standing) {
+        return standing.withdrawable() == standing(own).withdrawable()
+                ? ORDER.compare(other, own) < 0
+                : standing.withdrawable();
+    }
+
+    private Standing standing(Wait wait) {
+        return Objects.requireNonNull(seen.get(wait));
+    }
+
+    /** Returns a cycle if all waits lead back to the own one. Otherwise it only queues behind a deadlock. */
+    private Optional<Cycle> cycle() {
+        Map<Wait, List<Wait>> heldUp = new HashMap<>();
+        seen.forEach((wait, standing) -> standing.behind()
+                .forEach(holder -> heldUp.computeIfAbsent(holder, unused -> new ArrayList<>())
+                        .add(wait)));
+        Map<Wait, Wait> towardsOwn = new HashMap<>();
+        ArrayDeque<Wait> open = new ArrayDeque<>(List.of(own));
+        for (Wait holder = open.poll(); holder != null; holder = open.poll()) {
+            for (Wait wait : heldUp.getOrDefault(holder, List.of())) {
+                if (towardsOwn.putIfAbsent(wait, holder) == null) {
+                    open.add(wait);
+                }
+            }
+        }
+        if (towardsOwn.size() < seen.size()) {
+            return Optional.empty();
+        }
+        List<Address> path = new ArrayList<>(List.of(own.from()));
+        Wait wait = own;
+        do {
+            wait = Objects.requireNonNull(towardsOwn.get(wait));
+            path.add(wait.from());
+        } while (!wait.equals(own));
+        return Optional.of(new Cycle(path, standing(own).withdrawable()));
+    }
+
+    /** The answers date from different moments. Waits that are seen twice have all existed between the two rounds. */
+    private boolean unchanged() {
+        return seen.entrySet().stream()
+                .allMatch(entry -> probe.apply(entry.getKey().call()).equals(entry.getValue()));
+    }
+}

@@ -1,0 +1,163 @@
+package io.muster.service.entity.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.ServiceException;
+import io.muster.service.entity.internal.NestedRequest.Standing;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.internal.PartClient;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The wait of an entity for a call to another one. While it lasts, the waiting thread searches for a cycle. */
+final class NestedWait {
+    private static final String WITHDRAWN = "MUSTER-0863";
+    private static final String BEGUN = "MUSTER-0864";
+    private static final Duration FIRST_SEARCH = Duration.ofMillis(100);
+    private static final int CAUSES_MAX = 20;
+
+    private final PartClient<?, ?, ?> shards;
+    private final Host host;
+    private final Turn turn;
+    private final NestedRequest.Wait own;
+    private long deadline;
+    private CycleSearch.@Nullable Cycle found;
+
+    /** Waits for the outcome of the call, and returns empty at the limit. */
+    interface Outcome<T> {
+        Optional<T> await(Duration limit) throws InterruptedException;
+    }
+
+    NestedWait(PartClient<?, ?, ?> shards, Turn turn, NestedRequest.Call call) {
+        this.shards = shards;
+        this.host = shards.node().host();
+        this.turn = turn;
+        this.own = new NestedRequest.Wait(turn.newId(), turn.address(), call);
+    }
+
+    /** Returns whether a failure reports a cycle. It reads the text, because a dead letter keeps nothing else. */
+    static boolean reportsCycle(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .map(Throwable::toString)
+                .anyMatch(text -> text.contains(WITHDRAWN) || text.contains(BEGUN));
+    }
+
+    /**
+     * Returns the outcome, or empty at the limit.
+     *
+     * @throws CycleException if this wait was chosen to end a cycle
+     */
+    <T> Optional<T> await(Duration limit, Outcome<T> outcome) throws InterruptedException, CycleException {
+        deadline = Waits.deadline(host, limit);
+        Duration pause = Waits.min(FIRST_SEARCH, limit.dividedBy(2));
+        boolean timedOut = false;
+        turn.beginWait(own);
+        try {
+            while (true) {
+                Optional<T> result = outcome.await(Waits.min(pause, Waits.left(host, deadline)));
+                if (result.isPresent() || !Waits.left(host, deadline).isPositive()) {
+                    timedOut = result.isEmpty();
+                    return result;
+                }
+                search();
+                pause = Waits.min(Waits.max(pause.multipliedBy(2), FIRST_SEARCH), Driver.IDLE);
+            }
+        } finally {
+            turn.endWait(own, timedOut);
+        }
+    }
+
+    private void search() throws InterruptedException, CycleException {
+        CycleSearch.Cycle cycle = CycleSearch.find(own, this::probe).orElse(null);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        if (cycle == null) {
+            return;
+        }
+        if (!cycle.withdrawable()) {
+            throw failure(cycle);
+        }
+        found = cycle;
+        if (ask(own.call(), new NestedRequest.Withdraw(own.call()))
+                .filter(answer -> answer[0] == 1)
+                .isPresent()) {
+            throw failure(cycle);
+        }
+    }
+
+    /** Throws if this wait has asked for the withdrawal that its outcome shows. The answer to that may be lost. */
+    void failIfWithdrawnHere() throws CycleException {
+        if (found != null) {
+            throw failure(found);
+        }
+    }
+
+    private CycleException failure(CycleSearch.Cycle cycle) {
+        turn.endedCycle();
+        String text = "a cycle of calls waits for itself: "
+                + Names.shown(cycle.path().stream().map(Address::toString).collect(Collectors.joining(" -> ")), 4000)
+                + "; the call to " + own.call().to();
+        String remedy = ": use tell for one of the calls";
+        return new CycleException(
+                cycle.withdrawable()
+                        ? new ServiceException(
+                                WITHDRAWN,
+                                ServiceException.Reason.UNAVAILABLE,
+                                text + " was withdrawn and has not run" + remedy)
+                        : new ServiceException(
+                                BEGUN, ServiceException.Reason.UNKNOWN, text + " may have begun and goes on" + remedy));
+    }
+
+    private Standing probe(NestedRequest.Call call) {
+        return ask(call, new NestedRequest.Probe(call))
+                .map(Standing.CODEC::decode)
+                .orElse(Standing.FREE);
+    }
+
+    /** Returns empty if the leader of the call's shard does not answer, or runs a release without these requests. */
+    private Optional<byte[]> ask(NestedRequest.Call call, NestedRequest request) {
+        String node = shards.leader(call.shard()).orElse(null);
+        Duration limit = Waits.min(Driver.IDLE, Waits.left(host, deadline));
+        if (node == null || !limit.isPositive()) {
+            return Optional.empty();
+        }
+        try {
+            CompletableFuture<byte[]> answer = shards.node()
+                    .requests()
+                    .send(node, NestedRequest.TOPIC, NestedRequest.CODEC.encode(request), limit);
+            return Waits.done(host, answer, limit) ? Optional.of(Waits.result(answer)) : Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> "the search for a cycle ends at " + call.to() + ": " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    /** Carries the failure of a wait past the handlers for failures of the node. */
+    static final class CycleException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final ServiceException failure;
+
+        private CycleException(ServiceException failure) {
+            super(failure);
+            this.failure = failure;
+        }
+
+        ServiceException failure() {
+            return failure;
+        }
+    }
+}
