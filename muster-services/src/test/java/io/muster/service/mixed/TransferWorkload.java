@@ -1,20 +1,25 @@
 package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Host;
 import io.muster.service.Services;
+import io.muster.service.entity.DeadLetterException;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Transfers between entities. Each accepted one is debited once and credited once, so the sum stays the same. */
@@ -102,7 +107,8 @@ final class TransferWorkload implements Workload {
 
     @Override
     public List<String> outcomes() {
-        return List.of("transfer: TELL", "transfer: DELAYED_TELL", "transfer: CALL", "transfer: declined");
+        return List.of(
+                "transfer: TELL", "transfer: DELAYED_TELL", "transfer: CALL", "transfer: declined", "transfer: cycle");
     }
 
     @Override
@@ -117,15 +123,58 @@ final class TransferWorkload implements Workload {
     public Request next(String id, SplittableRandom random) {
         int from = random.nextInt(ACCOUNTS.size());
         int to = (from + random.nextInt(1, ACCOUNTS.size())) % ACCOUNTS.size();
-        // Calls go in one direction only, because entities that call each other wait for each other.
-        Route route = Route.values()[random.nextInt(from < to ? 3 : 2)];
+        Route route = Route.values()[random.nextInt(Route.values().length)];
         Transfer transfer = new Transfer(id, ACCOUNTS.get(from), ACCOUNTS.get(to), random.nextLong(1, 80), route);
+        Request forth = request(transfer);
+        return route != Route.CALL || random.nextBoolean()
+                ? forth
+                : together(
+                        forth,
+                        request(new Transfer(
+                                id + "-back", transfer.to(), transfer.from(), random.nextLong(1, 80), route)));
+    }
+
+    /** Sends two requests at once, because single transfers are too rare to cross. */
+    private static Request together(Request one, Request other) {
+        return services -> {
+            Host host = services.node().host();
+            CompletableFuture<Boolean> sent = new CompletableFuture<>();
+            host.start("crossing-client", () -> {
+                try {
+                    other.send(services);
+                    sent.complete(true);
+                } catch (Exception e) {
+                    sent.completeExceptionally(e);
+                }
+            });
+            one.send(services);
+            assertTrue(Waits.done(host, sent, Duration.ofMinutes(5)), "the crossing request has not returned");
+            Waits.result(sent);
+        };
+    }
+
+    private Request request(Transfer transfer) {
         transfers.add(transfer);
         return services -> {
-            boolean accepted =
-                    accounts(services).ref(transfer.from()).key(keys.of(id)).call(account -> account.send(transfer));
-            replies.computeIfAbsent(id, unused -> new ArrayList<>()).add(accepted);
+            boolean accepted = send(services, transfer);
+            replies.computeIfAbsent(transfer.id(), unused -> new ArrayList<>()).add(accepted);
         };
+    }
+
+    /** Crossing calls make one transfer a dead letter, which the client requeues as an operator would. */
+    private boolean send(Services services, Transfer transfer) {
+        EntityRef<Account> from = accounts(services).ref(transfer.from()).key(keys.of(transfer.id()));
+        while (true) {
+            try {
+                return from.call(account -> account.send(transfer));
+            } catch (DeadLetterException e) {
+                if (!e.getMessage().contains("a cycle of calls")) {
+                    throw e;
+                }
+                tally.count("transfer: cycle");
+                services.entities().requeue(e.messageId());
+            }
+        }
     }
 
     @Override
@@ -145,8 +194,8 @@ final class TransferWorkload implements Workload {
 
     @Override
     public void verify(Services services) {
-        assertEquals(List.of(), services.entities().messages(StoredMessage.State.DEAD, "", 10), "dead letters");
         ACCOUNTS.forEach(id -> verify(id, accounts(services).get(id).book()));
+        assertEquals(List.of(), services.entities().messages(StoredMessage.State.DEAD, "", 10), "dead letters");
         assertEquals(OPENING * ACCOUNTS.size(), sum(services), "the sum of the balances");
         for (Transfer transfer : transfers) {
             assertEquals(1, replies.get(transfer.id()).stream().distinct().count(), "the replies to " + transfer);
