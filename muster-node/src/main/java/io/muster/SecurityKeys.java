@@ -129,6 +129,6 @@ final class SecurityKeys {
     }
 
     static boolean isSecret(String name) {
-        return name.matches(".*[.-](secret|password|token)s?");
+        return name.matches(".*[.-](secret|password|token|api-key)s?");
     }
 }

@@ -60,7 +60,47 @@ final class WorkflowKeys {
                     0,
                     List.of(),
                     ConfigKeys.Default.computed("`muster.cluster.name`"),
-                    "Temporal task queue of the workflows and activities."));
+                    "Temporal task queue of the workflows and activities."),
+            new ConfigKeys.Key(
+                    "muster.temporal.tls",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("true", "false"),
+                    ConfigKeys.Default.computed("true with an API key or a TLS file, otherwise false"),
+                    "Whether the connection to Temporal uses TLS."),
+            new ConfigKeys.Key(
+                    "muster.temporal.tls-ca",
+                    ConfigKeys.Type.PATH,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("those of the JDK"),
+                    "PEM file with the CAs that may sign the certificate of Temporal's server."),
+            new ConfigKeys.Key(
+                    "muster.temporal.tls-certificate",
+                    ConfigKeys.Type.PATH,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "PEM file with the client certificate for Temporal, followed by any intermediates."),
+            new ConfigKeys.Key(
+                    "muster.temporal.tls-key",
+                    ConfigKeys.Type.PATH,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "PEM file with the unencrypted PKCS #8 key of that certificate."),
+            new ConfigKeys.Key(
+                    "muster.temporal.api-key",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "API key that each request to Temporal carries."));
 
     private WorkflowKeys() {}
 }

@@ -1,9 +1,11 @@
 package io.muster.temporal;
 
 import io.muster.Host;
+import io.muster.MusterNode;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.workflow.internal.ActivitySlots;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
@@ -13,6 +15,7 @@ import io.temporal.activity.ActivityExecutionContext;
 import io.temporal.activity.DynamicActivity;
 import io.temporal.common.converter.EncodedValues;
 import io.temporal.failure.ApplicationFailure;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -34,14 +37,27 @@ final class ActivityHost implements DynamicActivity {
     /** How long interrupted code has to return before its attempt fails without it. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** An attempt that waits longer for a slot goes back to Temporal, whose own timeout is running. */
+    private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(30);
+
     private final Host host;
+    private final String node;
+    private final Intake intake;
     private final WorkflowCatalog catalog;
     private final SqlSteps sql;
+    private volatile boolean stopping;
 
-    ActivityHost(Host host, WorkflowCatalog catalog, SqlSteps sql) {
-        this.host = host;
+    ActivityHost(MusterNode node, WorkflowCatalog catalog, SqlSteps sql, Intake intake) {
+        this.host = node.host();
+        this.node = node.id();
+        this.intake = intake;
         this.catalog = catalog;
         this.sql = sql;
+    }
+
+    /** Begins no further attempt, and records no further failure, since the shutdown may be its cause. */
+    void beginShutdown() {
+        stopping = true;
     }
 
     /** Returns the workflow id in the key of a row of {@code muster_effect}. */
@@ -60,33 +76,71 @@ final class ActivityHost implements DynamicActivity {
         Stored.Call call = Stored.decode(Stored.Call.class, arguments.get(0, byte[].class));
         String row = SQL_PREFIX + call.stepKey() + "#" + call.attempt() + "/"
                 + context.getInfo().getWorkflowId();
+        CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         CompletableFuture<SqlSteps.Result> done = new CompletableFuture<>();
-        Thread code = host.start("muster-activity", () -> {
-            try {
-                done.complete(type.options().sql() ? withSql(type, call, row) : plain(type, call));
-            } catch (RuntimeException | Error e) {
-                // An SQL step may have committed, and only its repetition can tell.
-                done.complete(
-                        type.options().sql() ? new SqlSteps.Stalled(Fault.of(e).text()) : new SqlSteps.Failed(e));
-            }
-        });
+        Thread code = host.start("muster-activity", () -> done.complete(inSlot(type, call, row, admitted)));
         try {
+            awaitSlot(name, context, admitted);
             return switch (supervise(type, context, code, done)) {
                 case SqlSteps.Committed committed -> committed.result().array();
-                case SqlSteps.Failed failed ->
-                    failure(type, call, failed.cause()).array();
+                case SqlSteps.Failed failed -> {
+                    if (stopping) {
+                        throw handOver(name);
+                    }
+                    report(type, call, failed.cause());
+                    yield failure(type, call, failed.cause()).array();
+                }
                 case SqlSteps.Stalled stalled ->
                     throw ApplicationFailure.newFailure(
                             "the database, for activity '" + name + "': " + stalled.reason(), STALLED);
                 case SqlSteps.Fenced fenced -> throw new IllegalStateException("a step without a token was fenced");
             };
         } catch (InterruptedException e) {
-            throw ApplicationFailure.newFailure("another node, for activity '" + name + "'", STALLED);
+            throw handOver(name);
         } finally {
+            admitted.complete(false);
             if (!done.isDone()) {
                 code.interrupt();
             }
         }
+    }
+
+    private static ApplicationFailure handOver(String activity) {
+        return ApplicationFailure.newFailure("another node, for activity '" + activity + "'", STALLED);
+    }
+
+    /** Runs the attempt once it has a slot, unless its supervisor has given up by then. */
+    private SqlSteps.Result inSlot(
+            ActivityType type, Stored.Call call, String row, CompletableFuture<Boolean> admitted) {
+        try {
+            ActivitySlots.Slot slot = catalog.monitor().slots().acquire(intake::blocked);
+            try (slot) {
+                if (stopping || !admitted.complete(true)) {
+                    return new SqlSteps.Stalled("the attempt has not begun");
+                }
+                return type.options().sql() ? withSql(type, call, row) : plain(type, call);
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            // An SQL step may have committed, and only its repetition can tell.
+            return type.options().sql() ? new SqlSteps.Stalled(Fault.of(e).text()) : new SqlSteps.Failed(e);
+        }
+    }
+
+    /** The heartbeats tell {@code describe()} what the attempt waits for. */
+    private void awaitSlot(String activity, ActivityExecutionContext context, CompletableFuture<Boolean> admitted)
+            throws InterruptedException {
+        long deadline = Waits.deadline(host, SLOT_WAIT_MAX);
+        while (!Waits.done(host, admitted, HEARTBEAT.dividedBy(2))) {
+            String wait = catalog.monitor().slots().describeWait(node);
+            if ((stopping || !Waits.left(host, deadline).isPositive()) && admitted.complete(false)) {
+                throw stopping ? handOver(activity) : ApplicationFailure.newFailure(wait, STALLED);
+            }
+            context.heartbeat(wait.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void report(ActivityType type, Stored.Call call, Throwable cause) {
+        catalog.monitor().attemptFailed(type, attempt(call), cause, type.retryAfter(call.used(), cause));
     }
 
     private SqlSteps.Result supervise(
@@ -94,7 +148,7 @@ final class ActivityHost implements DynamicActivity {
             throws InterruptedException {
         Duration timeout = type.options().timeout();
         // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
-        if (beatUntil(done, context, type.options().sql() ? TemporalSteps.longestAttempt(type) : timeout)) {
+        if (beatUntil(done, context, type.options().sql() ? Requests.longestAttempt(type) : timeout)) {
             return Waits.result(done);
         }
         if (type.options().sql()) {
@@ -124,7 +178,7 @@ final class ActivityHost implements DynamicActivity {
 
     private static SqlSteps.Result plain(ActivityType type, Stored.Call call) {
         try {
-            return new SqlSteps.Committed(success(type.attempt(call.arguments(), attempt(call))));
+            return new SqlSteps.Committed(success(call, type.attempt(call.arguments(), attempt(call))));
         } catch (Exception e) {
             return new SqlSteps.Failed(e);
         }
@@ -138,9 +192,13 @@ final class ActivityHost implements DynamicActivity {
         SqlSteps.Step step = new SqlSteps.Step(SQL_SHARD, 0, row, type.options().timeout());
         SqlSteps.Result result = sql.run(
                 step,
-                connection ->
-                        success(type.attempt(call.arguments(), attempt(call).with(connection))));
+                connection -> success(
+                        call, type.attempt(call.arguments(), attempt(call).with(connection))));
         if (result instanceof SqlSteps.Failed failed) {
+            if (stopping) {
+                return failed;
+            }
+            report(type, call, failed.cause());
             SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, GRACE);
             result = sql.run(seal, connection -> failure(type, call, failed.cause()));
         }
@@ -149,13 +207,13 @@ final class ActivityHost implements DynamicActivity {
                 : result;
     }
 
-    private static Bytes success(Bytes value) {
-        return Bytes.of(Stored.encode(Stored.Outcome.of(value)));
+    private static Bytes success(Stored.Call call, Bytes value) {
+        return Bytes.of(Stored.encode(Stored.Outcome.of(value).repeating(call.recorded())));
     }
 
     private static Bytes failure(ActivityType type, Stored.Call call, Throwable cause) {
         long retryAfter =
                 type.retryAfter(call.used(), cause).map(Duration::toMillis).orElse(-1L);
-        return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, Fault.of(cause), retryAfter)));
+        return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, type.fault(cause), retryAfter, call.recorded())));
     }
 }

@@ -14,9 +14,12 @@ import io.muster.service.workflow.internal.WorkflowEngine.Snapshot;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.enums.v1.HistoryEventFilterType;
+import io.temporal.api.enums.v1.PendingActivityState;
 import io.temporal.api.enums.v1.WorkflowExecutionStatus;
 import io.temporal.api.enums.v1.WorkflowTaskFailedCause;
 import io.temporal.api.history.v1.HistoryEvent;
+import io.temporal.api.history.v1.WorkflowExecutionStartedEventAttributes;
+import io.temporal.api.workflow.v1.PendingActivityInfo;
 import io.temporal.api.workflow.v1.WorkflowExecutionInfo;
 import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionRequest;
 import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
@@ -44,6 +47,13 @@ final class Executions {
             WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_FAILOVER_CLOSE_COMMAND,
             WorkflowTaskFailedCause.WORKFLOW_TASK_FAILED_CAUSE_RESET_WORKFLOW);
 
+    private static final Set<WorkflowExecutionStatus> CLOSED = Set.of(
+            WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_COMPLETED,
+            WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_FAILED,
+            WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_CANCELED,
+            WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_TERMINATED,
+            WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_TIMED_OUT);
+
     private final Server server;
 
     /** The latest run of an execution. */
@@ -68,7 +78,27 @@ final class Executions {
     }
 
     /** Returns an execution, or empty if there is none or it is not one of Muster's. */
-    Optional<Found> find(String id) {
+    Optional<Found> find(String type, String key) {
+        String name = WorkflowIds.name(type, key);
+        return findById(WorkflowIds.id(name))
+                .filter(found -> found.snapshot().info().key().equals(key))
+                .or(() -> findUnderLongId(name));
+    }
+
+    /** Returns an execution that the first release has started under a name that is too long for an id today. */
+    Optional<Found> findUnderLongId(String name) {
+        try {
+            return WorkflowIds.tooLong(name) ? findById(name) : Optional.empty();
+        } catch (ServiceException e) {
+            if (e.reason() == ServiceException.Reason.INVALID) {
+                // A server that refuses the id has no execution with it.
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    Optional<Found> findById(String id) {
         var request = DescribeWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setExecution(latest(id))
@@ -83,10 +113,9 @@ final class Executions {
         Payload memo = raw.getMemo().getFieldsOrThrow(Stored.PROGRESS);
         Stored.Progress progress = Stored.decode(Stored.Progress.class, memo);
         Stored.Origin origin = progress.origin();
-        boolean open = raw.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_RUNNING
-                || raw.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_CONTINUED_AS_NEW;
+        boolean open = !CLOSED.contains(raw.getStatus());
         Condition now = open ? open(response, progress) : closed(raw, progress);
-        Pages.Position name = Stored.position(raw.getExecution().getWorkflowId());
+        Pages.Position name = WorkflowIds.position(raw);
         long begun = Timestamps.toMillis(raw.getStartTime());
         WorkflowInfo info = new WorkflowInfo(
                 name.type(),
@@ -102,10 +131,15 @@ final class Executions {
                 Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
                 Instant.ofEpochMilli(
                         open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
-        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), null));
+        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), progress.fault()));
     }
 
     private Condition open(DescribeWorkflowExecutionResponse response, Stored.Progress progress) {
+        if (response.getWorkflowExecutionInfo().getStatus()
+                == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_PAUSED) {
+            return new Condition(
+                    WorkflowState.WAITING, "the end of its pause in Temporal", progress.failure(), Bytes.EMPTY);
+        }
         Optional<String> halt = response.getPendingWorkflowTask().getAttempt() > 1
                 ? taskFailure(response.getWorkflowExecutionInfo().getExecution())
                 : Optional.empty();
@@ -118,12 +152,28 @@ final class Executions {
                             text.startsWith(Halt.PARKED) ? text.substring(Halt.PARKED.length()) : text);
         }
         String waitingFor = response.getPendingActivitiesList().stream()
-                .map(activity -> activity.getLastFailure())
-                .filter(failure -> failure.getApplicationFailureInfo().getType().equals(ActivityHost.STALLED))
-                .map(Halt::message)
+                .flatMap(activity -> obstacle(activity).stream())
                 .findFirst()
                 .orElse(progress.waitingFor());
         return new Condition(progress.state(), waitingFor, progress.failure(), Bytes.EMPTY);
+    }
+
+    /** Returns what keeps an attempt from running. */
+    private static Optional<String> obstacle(PendingActivityInfo activity) {
+        if (activity.getPaused()) {
+            return Optional.of("the end of the pause of activity '"
+                    + activity.getActivityType().getName() + "' in Temporal");
+        }
+        if (activity.getHeartbeatDetails().getPayloadsCount() > 0) {
+            return Optional.of(
+                    activity.getHeartbeatDetails().getPayloads(0).getData().toStringUtf8());
+        }
+        if (activity.getLastFailure().getApplicationFailureInfo().getType().equals(ActivityHost.STALLED)) {
+            return Optional.of(Halt.message(activity.getLastFailure()));
+        }
+        return activity.getState() == PendingActivityState.PENDING_ACTIVITY_STATE_SCHEDULED
+                ? Optional.of("a node with a free activity slot")
+                : Optional.empty();
     }
 
     /** Returns why the workflow task fails, unless one has completed since. */
@@ -145,7 +195,19 @@ final class Executions {
 
     private Condition closed(WorkflowExecutionInfo raw, Stored.Progress progress) {
         if (progress.state().closed() && progress.state() != WorkflowState.COMPLETED) {
-            return new Condition(progress.state(), progress.failure());
+            return new Condition(
+                    progress.state(),
+                    progress.waitingFor(),
+                    Names.shown(progress.failure(), 2 * Fault.TEXT_MAX),
+                    Bytes.EMPTY);
+        }
+        Bytes kept = progress.result();
+        if (kept != null) {
+            return new Condition(WorkflowState.COMPLETED, progress.waitingFor(), "", kept);
+        }
+        if (raw.getStatus() == WorkflowExecutionStatus.WORKFLOW_EXECUTION_STATUS_CANCELED) {
+            // The SDK turns a continueAsNew after a cancellation into this end.
+            return new Condition(WorkflowState.CANCELLED, "cancelled");
         }
         HistoryEvent end = server.read(stub -> stub.getWorkflowExecutionHistory(closeEvent(raw.getExecution(), false)))
                 .flatMap(page -> page.getHistory().getEventsList().stream().findFirst())
@@ -156,7 +218,7 @@ final class Executions {
                     .getPayloads(0);
             return new Condition(
                     WorkflowState.COMPLETED,
-                    "",
+                    progress.waitingFor(),
                     "",
                     Stored.decode(Stored.Outcome.class, result).value());
         }
@@ -174,6 +236,29 @@ final class Executions {
                 .setWaitNewEvent(wait)
                 .setHistoryEventFilterType(HistoryEventFilterType.HISTORY_EVENT_FILTER_TYPE_CLOSE_EVENT)
                 .build();
+    }
+
+    /** Returns the input of the first run of an execution, unless Temporal has removed that run. */
+    Optional<Bytes> firstInput(Found found) {
+        return startOf(found.run())
+                .flatMap(latest -> found.origin().generation() == 0
+                        ? Optional.of(latest)
+                        : startOf(found.run().toBuilder()
+                                .setRunId(latest.getFirstExecutionRunId())
+                                .build()))
+                .map(first -> Stored.decode(Stored.Start.class, first.getInput().getPayloads(0))
+                        .input());
+    }
+
+    private Optional<WorkflowExecutionStartedEventAttributes> startOf(WorkflowExecution run) {
+        var request = GetWorkflowExecutionHistoryRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setExecution(run)
+                .setMaximumPageSize(1)
+                .build();
+        return server.read(stub -> stub.getWorkflowExecutionHistory(request))
+                .flatMap(page -> page.getHistory().getEventsList().stream().findFirst())
+                .map(HistoryEvent::getWorkflowExecutionStartedEventAttributes);
     }
 
     /** Returns the events of a run, which Temporal bounds. */
@@ -202,7 +287,7 @@ final class Executions {
             var page = server.read(stub -> stub.listWorkflowExecutions(request.build()))
                     .orElseThrow();
             for (WorkflowExecutionInfo info : page.getExecutionsList()) {
-                Pages.Position name = Stored.position(info.getExecution().getWorkflowId());
+                Pages.Position name = WorkflowIds.position(info);
                 if ((query.type() == null || name.type().equals(query.type()))
                         && name.key().startsWith(query.keyPrefix())) {
                     found.add(name);
@@ -226,15 +311,19 @@ final class Executions {
         String status = state == null
                 ? "!= 'ContinuedAsNew'"
                 : switch (state) {
-                    case RUNNING, WAITING, PARKED -> "= 'Running'";
-                    case COMPLETED -> "= 'Completed'";
+                    // An older server refuses a query that names the status Paused.
+                    case RUNNING, WAITING, PARKED ->
+                        "NOT IN ('Completed', 'Failed', 'Canceled', 'Terminated', 'ContinuedAsNew', 'TimedOut')";
+                    case COMPLETED -> "IN ('Completed', 'Canceled')";
                     case TERMINATED -> "= 'Terminated'";
                     case FAILED, CANCELLED -> "IN ('Failed', 'Canceled', 'TimedOut')";
                 };
         String type = query.type();
         // Only a part that needs no quoting goes into the query. The caller compares the whole prefix.
-        String prefix =
-                type == null ? "" : Stored.id(type, query.keyPrefix()).replaceFirst("(?s)[^\\p{Alnum}/.:$-].*", "");
+        String prefix = type == null
+                ? ""
+                : WorkflowIds.name(type, query.keyPrefix()).replaceFirst("(?s)[^\\p{Alnum}/.:$-].*", "");
+        prefix = prefix.substring(0, Math.min(prefix.length(), WorkflowIds.KEPT));
         return "TaskQueue = '" + server.taskQueue().replace("\\", "\\\\").replace("'", "\\'") + "' AND ExecutionStatus "
                 + status + (prefix.isEmpty() ? "" : " AND WorkflowId STARTS_WITH '" + prefix + "'");
     }

@@ -3,6 +3,7 @@ package io.muster.temporal;
 import io.muster.codec.MalformedValueException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.common.converter.EncodedValues;
 import io.temporal.workflow.DynamicSignalHandler;
@@ -10,25 +11,36 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The unread signals of a run. Temporal runs one thread of a workflow at a time, so it needs no lock. */
 final class Mailbox implements DynamicSignalHandler {
     private static final int KEYS_KEPT = 10_000;
 
+    /** Temporal recognizes a repeated request only within one run. A repetition follows within seconds. */
+    private static final int NONCES_KEPT = 1000;
+
     private final List<Stored.Signal> unread;
     private final LinkedHashSet<String> keys;
+    private final LinkedHashSet<Long> nonces;
+    private final @Nullable RecordedArguments recorded;
     private int resumptions;
+    private int cancellations;
 
     Mailbox(Stored.Start start) {
         unread = new ArrayList<>(start.unread());
         keys = new LinkedHashSet<>(start.signalKeys());
+        nonces = new LinkedHashSet<>(Objects.requireNonNullElse(start.nonces(), List.of()));
+        recorded = start.recorded();
     }
 
     @Override
     public void handle(String name, EncodedValues arguments) {
         if (name.equals(Stored.RESUME)) {
             resumptions++;
+        } else if (name.equals(Stored.CANCEL)) {
+            cancellations++;
         } else if (name.equals(Stored.SIGNAL) && arguments.getSize() == 1) {
             try {
                 add(Stored.decode(Stored.Signal.class, arguments.get(0, byte[].class)));
@@ -39,16 +51,28 @@ final class Mailbox implements DynamicSignalHandler {
     }
 
     private void add(Stored.Signal signal) {
-        if (signal.key().isEmpty() || keys.add(signal.key())) {
+        if (signal.key().isEmpty() ? signal.nonce() == 0 || nonces.add(signal.nonce()) : keys.add(signal.key())) {
             unread.add(signal);
         }
         if (keys.size() > KEYS_KEPT) {
             keys.removeFirst();
         }
+        if (nonces.size() > NONCES_KEPT) {
+            nonces.removeFirst();
+        }
     }
 
     int resumptions() {
         return resumptions;
+    }
+
+    int cancellations() {
+        return cancellations;
+    }
+
+    /** Returns the name of each unread signal. */
+    List<String> names() {
+        return unread.stream().map(Stored.Signal::name).toList();
     }
 
     boolean has(String name) {
@@ -66,6 +90,7 @@ final class Mailbox implements DynamicSignalHandler {
     }
 
     Stored.Start passOn(Stored.Origin next, Bytes input, boolean cancelRequested) {
-        return new Stored.Start(next, input, List.copyOf(unread), List.copyOf(keys), cancelRequested);
+        return new Stored.Start(
+                next, input, List.copyOf(unread), List.copyOf(keys), cancelRequested, recorded, List.copyOf(nonces));
     }
 }

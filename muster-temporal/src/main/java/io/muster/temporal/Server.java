@@ -3,10 +3,12 @@ package io.muster.temporal;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.ConfigKeys;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.temporal.spi.TemporalConnection;
 import io.temporal.api.errordetails.v1.NamespaceNotFoundFailure;
 import io.temporal.api.workflowservice.v1.WorkflowServiceGrpc.WorkflowServiceBlockingStub;
@@ -16,13 +18,32 @@ import io.temporal.serviceclient.StatusUtils;
 import io.temporal.serviceclient.WorkflowServiceStubs;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
-/** The connection to Temporal. Each request has a deadline, and its failure becomes one of Muster's exceptions. */
+/**
+ * The connection to Temporal. A request is repeated until its deadline while the server is busy or away, so a write
+ * must carry a request id. A failure becomes one of Muster's exceptions.
+ */
 final class Server {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+    private static final int CAUSES_MAX = 10;
+    private static final Set<Status.Code> TRANSIENT = Set.of(
+            Status.Code.RESOURCE_EXHAUSTED,
+            Status.Code.UNAVAILABLE,
+            Status.Code.ABORTED,
+            Status.Code.DEADLINE_EXCEEDED,
+            Status.Code.INTERNAL,
+            Status.Code.UNKNOWN);
+
+    private final Host host;
     private final String target;
     private final String namespace;
     private final String taskQueue;
@@ -31,6 +52,7 @@ final class Server {
     private final WorkflowClient client;
 
     Server(MusterNode node) {
+        host = node.host();
         MusterConfig config = node.config();
         target = config.text(ConfigKeys.named("muster.temporal.target")).orElseThrow();
         namespace = config.text(ConfigKeys.named("muster.temporal.namespace")).orElseThrow();
@@ -39,6 +61,7 @@ final class Server {
         timeout = config.calls().writeTimeout();
         WorkflowServiceStubsOptions.Builder options =
                 WorkflowServiceStubsOptions.newBuilder().setTarget(target);
+        new Credentials(config).applyTo(options);
         ServiceLoader.load(TemporalConnection.class).forEach(hook -> hook.configure(options));
         stubs = WorkflowServiceStubs.newServiceStubs(options.build());
         client = WorkflowClient.newInstance(
@@ -62,7 +85,10 @@ final class Server {
     }
 
     WorkflowServiceBlockingStub stub(Duration limit) {
-        return stubs.blockingStub().withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+        // Only the stubs of the client add the header temporal-namespace.
+        return client.getWorkflowServiceStubs()
+                .blockingStub()
+                .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns the response, or empty if the execution does not exist. */
@@ -76,36 +102,95 @@ final class Server {
     }
 
     private <T> Optional<T> call(Function<WorkflowServiceBlockingStub, T> request, ServiceException.Reason whenLost) {
-        try {
-            return Optional.of(request.apply(stub(timeout)));
-        } catch (StatusRuntimeException e) {
-            Status.Code code = e.getStatus().getCode();
-            if (StatusUtils.hasFailure(e, NamespaceNotFoundFailure.class)) {
-                throw failure(
-                        ServiceException.Reason.UNAVAILABLE,
-                        "has no namespace '" + namespace + "': create it, or correct muster.temporal.namespace",
-                        e);
+        long deadline = Waits.deadline(host, timeout);
+        boolean lost = false;
+        StatusRuntimeException previous = null;
+        for (Duration pause = FIRST_PAUSE; ; pause = Waits.min(pause.multipliedBy(2), LONGEST_PAUSE)) {
+            try {
+                return Optional.of(request.apply(stub(Waits.left(host, deadline))));
+            } catch (StatusRuntimeException e) {
+                Status.Code code = e.getStatus().getCode();
+                if (code == Status.Code.NOT_FOUND && !StatusUtils.hasFailure(e, NamespaceNotFoundFailure.class)) {
+                    // The request whose answer was lost may itself have closed the execution.
+                    if (lost && previous != null && whenLost == ServiceException.Reason.UNKNOWN) {
+                        throw translate(previous, whenLost);
+                    }
+                    return Optional.empty();
+                }
+                if (code == Status.Code.ALREADY_EXISTS) {
+                    return Optional.empty();
+                }
+                lost |= code != Status.Code.RESOURCE_EXHAUSTED;
+                if (!repeatable(e) || !waitFor(pause, deadline)) {
+                    throw translate(
+                            code == Status.Code.DEADLINE_EXCEEDED && previous != null ? previous : e,
+                            lost ? whenLost : ServiceException.Reason.UNAVAILABLE);
+                }
+                previous = e;
             }
-            if (code == Status.Code.NOT_FOUND || code == Status.Code.ALREADY_EXISTS) {
-                return Optional.empty();
-            }
-            String answer = Names.shown(String.valueOf(e.getMessage()), 300);
-            throw switch (code) {
-                case INVALID_ARGUMENT, FAILED_PRECONDITION ->
-                    failure(ServiceException.Reason.INVALID, "refused the request (" + answer + ")", e);
-                case PERMISSION_DENIED, UNAUTHENTICATED ->
-                    failure(
-                            ServiceException.Reason.UNAVAILABLE,
-                            "denied access (" + answer + "): give the credentials in a TemporalConnection",
-                            e);
-                default ->
-                    failure(
-                            whenLost,
-                            "did not answer (" + answer
-                                    + "): check the server and muster.temporal.target, and repeat the call",
-                            e);
-            };
         }
+    }
+
+    private boolean repeatable(StatusRuntimeException e) {
+        return TRANSIENT.contains(e.getStatus().getCode()) && tlsFailure(e).isEmpty() && !stubs.isShutdown();
+    }
+
+    private static Optional<Throwable> tlsFailure(StatusRuntimeException e) {
+        return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .filter(SSLException.class::isInstance)
+                .findFirst();
+    }
+
+    /** Pauses, and returns whether there is time for another request. */
+    private boolean waitFor(Duration pause, long deadline) {
+        if (Waits.left(host, deadline).compareTo(pause.multipliedBy(2)) < 0) {
+            return false;
+        }
+        try {
+            host.sleep(pause);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private ServiceException translate(StatusRuntimeException e, ServiceException.Reason whenLost) {
+        if (StatusUtils.hasFailure(e, NamespaceNotFoundFailure.class)) {
+            return failure(
+                    ServiceException.Reason.UNAVAILABLE,
+                    "has no namespace '" + namespace + "': create it, or correct muster.temporal.namespace",
+                    e);
+        }
+        Optional<Throwable> tls = tlsFailure(e);
+        if (tls.isPresent()) {
+            return failure(
+                    whenLost,
+                    "failed in TLS (" + Names.shown(tls.get().toString(), 300)
+                            + "): check muster.temporal.tls and its files",
+                    e);
+        }
+        String answer = Names.shown(String.valueOf(e.getMessage()), 300);
+        return switch (e.getStatus().getCode()) {
+            case INVALID_ARGUMENT, FAILED_PRECONDITION ->
+                failure(ServiceException.Reason.INVALID, "refused the request (" + answer + ")", e);
+            case PERMISSION_DENIED, UNAUTHENTICATED ->
+                failure(
+                        ServiceException.Reason.UNAVAILABLE,
+                        "denied access (" + answer
+                                + "): check muster.temporal.api-key or muster.temporal.tls-certificate",
+                        e);
+            case RESOURCE_EXHAUSTED ->
+                failure(whenLost, "stayed busy for " + timeout + " (" + answer + "): repeat the call later", e);
+            default ->
+                failure(
+                        whenLost,
+                        "did not answer (" + answer
+                                + "): check the server, muster.temporal.target and muster.temporal.tls,"
+                                + " and repeat the call",
+                        e);
+        };
     }
 
     private ServiceException failure(ServiceException.Reason reason, String text, Exception cause) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,17 @@ final class Step {
     ActivityType activity;
 
     Bytes arguments = Bytes.EMPTY;
+
+    /** Shows the arguments of an activity or a child, or is null if a replay may change them. */
+    @Nullable
+    Function<Bytes, String> printer;
+
+    /** Says why a signal is not of the awaited type, or returns null. */
+    Function<Bytes, @Nullable String> mismatch = signal -> null;
+
+    /** Whether the code has given up the step. */
+    boolean withdrawn;
+
     int attempts;
 
     /** The attempts before the latest resumption, which do not count against the retries. */
@@ -68,7 +80,7 @@ final class Step {
         return outcome == HistoryEntry.Outcome.RETRYING && !attempting;
     }
 
-    /** Asks Temporal for something, in a scope that only {@link #withdraw} cancels. */
+    /** Asks Temporal for something, in a scope that only {@link #cancelRequest} cancels. */
     void request(Supplier<Promise<Stored.Outcome>> command) {
         until = "";
         CancellationScope own = Workflow.newDetachedCancellationScope(() -> pending = command.get());
@@ -83,7 +95,7 @@ final class Step {
     }
 
     /** Cancels the timer or the child that has not ended. */
-    void withdraw() {
+    void cancelRequest() {
         if (scope != null && pending != null && !pending.isCompleted()) {
             scope.cancel();
             scope = null;
@@ -105,7 +117,8 @@ final class Step {
     }
 
     Steps.Result result() {
-        return new Steps.Result(outcome, value, fault, attempts, time, false);
+        return new Steps.Result(
+                outcome, value, fault, attempts, time, withdrawn && outcome == HistoryEntry.Outcome.CANCELLED);
     }
 
     HistoryEntry entry() {

@@ -37,7 +37,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Temporal as callers see it. The id of an execution there is {@code type/key}. */
+/** Temporal as callers see it. */
 final class TemporalEngine implements WorkflowEngine {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
@@ -55,7 +55,7 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     private Executions.Found require(String type, String key) {
-        return executions.find(Stored.id(type, key)).orElseThrow(() -> Refusals.unknown(type, key));
+        return executions.find(type, key).orElseThrow(() -> Refusals.unknown(type, key));
     }
 
     private Executions.Found requireOpen(String type, String key) {
@@ -68,26 +68,29 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public String start(WorkflowType type, String key, Bytes input) {
-        String id = Stored.id(type.name(), key);
+        String name = WorkflowIds.name(type.name(), key);
         Bytes hash = Bytes.of(Payloads.sha256(input.array()));
         var origin = new Stored.Origin(
                 UUID.randomUUID().toString(), 0, type.options().version(), hash, 0);
+        Memo.Builder memo = Memo.newBuilder();
+        Stored.memo(name, origin).forEach((field, value) -> memo.putFields(field, Stored.payload((byte[]) value)));
         var request = StartWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setRequestId(origin.runId())
-                .setWorkflowId(id)
+                .setWorkflowId(WorkflowIds.id(name))
                 .setWorkflowType(
                         io.temporal.api.common.v1.WorkflowType.newBuilder().setName(type.name()))
                 .setTaskQueue(TaskQueue.newBuilder().setName(server.taskQueue()))
                 .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE)
-                .setInput(Stored.payloads(new Stored.Start(origin, input)))
-                .setMemo(Memo.newBuilder().putFields(Stored.PROGRESS, Stored.payload(new Stored.Progress(origin))))
+                .setInput(Stored.payloads(new Stored.Start(origin, input, null)))
+                .setMemo(memo)
                 .build();
-        if (server.write(stub -> stub.startWorkflowExecution(request)).isPresent()) {
+        if (executions.findUnderLongId(name).isEmpty()
+                && server.write(stub -> stub.startWorkflowExecution(request)).isPresent()) {
             return origin.runId();
         }
         return executions
-                .find(id)
+                .find(type.name(), key)
                 .map(Executions.Found::origin)
                 .filter(existing -> existing.inputHash().equals(hash))
                 .orElseThrow(() -> Refusals.conflict(type.name(), key))
@@ -96,12 +99,14 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public Optional<Started> started(String type, String key) {
-        return Optional.empty();
+        return executions.find(type, key).flatMap(found -> executions
+                .firstInput(found)
+                .map(input -> new Started(found.origin().runId(), input)));
     }
 
     @Override
     public Optional<Snapshot> find(String type, String key) {
-        return executions.find(Stored.id(type, key)).map(Executions.Found::snapshot);
+        return executions.find(type, key).map(Executions.Found::snapshot);
     }
 
     @Override
@@ -147,9 +152,10 @@ final class TemporalEngine implements WorkflowEngine {
         String hash = idempotencyKey == null
                 ? ""
                 : HexFormat.of().formatHex(Payloads.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
-        Stored.Signal signal = new Stored.Signal(name, value, hash);
-        if (!require(type, key).state().closed()
-                && send(request(type, key, Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
+        long nonce = idempotencyKey == null ? UUID.randomUUID().getLeastSignificantBits() : 0;
+        Stored.Signal signal = new Stored.Signal(name, value, hash, nonce);
+        Executions.Found found = require(type, key);
+        if (!found.state().closed() && send(request(found, Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
             return;
         }
         if (idempotencyKey == null) {
@@ -169,10 +175,11 @@ final class TemporalEngine implements WorkflowEngine {
         }
     }
 
-    private SignalWorkflowExecutionRequest.Builder request(String type, String key, String signal) {
+    private SignalWorkflowExecutionRequest.Builder request(Executions.Found found, String signal) {
         return SignalWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
-                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
+                .setRequestId(UUID.randomUUID().toString())
                 .setSignalName(signal);
     }
 
@@ -183,22 +190,27 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public void cancel(String type, String key) {
-        requireOpen(type, key);
+        Executions.Found found = requireOpen(type, key);
         var request = RequestCancelWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
-                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
+                .setRequestId(UUID.randomUUID().toString())
                 .build();
-        if (server.write(stub -> stub.requestCancelWorkflowExecution(request)).isEmpty()) {
+        boolean accepted = found.snapshot().info().cancelRequested()
+                ? send(request(found, Stored.CANCEL))
+                : server.write(stub -> stub.requestCancelWorkflowExecution(request))
+                        .isPresent();
+        if (!accepted) {
             throw Refusals.closed(type, key);
         }
     }
 
     @Override
     public void terminate(String type, String key, String reason) {
-        requireOpen(type, key);
+        Executions.Found found = requireOpen(type, key);
         var request = TerminateWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
-                .setWorkflowExecution(Executions.latest(Stored.id(type, key)))
+                .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
                 .setReason(reason)
                 .build();
         if (server.write(stub -> stub.terminateWorkflowExecution(request)).isEmpty()) {
@@ -208,8 +220,9 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public void resume(String type, String key) {
-        if (requireOpen(type, key).state() == WorkflowState.PARKED) {
-            send(request(type, key, Stored.RESUME));
+        Executions.Found found = requireOpen(type, key);
+        if (found.state() == WorkflowState.PARKED) {
+            send(request(found, Stored.RESUME));
         }
     }
 

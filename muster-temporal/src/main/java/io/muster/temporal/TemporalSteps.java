@@ -2,6 +2,7 @@ package io.muster.temporal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.HistoryEntry.Kind;
@@ -11,31 +12,27 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.service.workflow.internal.WorkflowType;
-import io.temporal.activity.ActivityOptions;
-import io.temporal.api.enums.v1.ParentClosePolicy;
-import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
-import io.temporal.common.RetryOptions;
-import io.temporal.failure.ApplicationFailure;
-import io.temporal.failure.CanceledFailure;
-import io.temporal.failure.TerminatedFailure;
-import io.temporal.workflow.ChildWorkflowOptions;
 import io.temporal.workflow.Workflow;
-import java.nio.charset.StandardCharsets;
+import io.temporal.workflow.unsafe.WorkflowUnsafe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,67 +40,68 @@ import org.jspecify.annotations.Nullable;
  * a cancellation can end a back-off and leave a running attempt alone. Steps advance while the code waits.
  */
 final class TemporalSteps implements Steps {
-    /** Temporal terminates an execution at 51,200 events or 50 MiB. The rest is room for compensations. */
-    private static final long EVENTS_MAX = 25_000;
-
-    private static final long HISTORY_BYTES_MAX = 24L << 20;
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-
+    private final WorkflowType type;
     private final Stored.Start start;
     private final Mailbox mailbox;
-    private final BooleanSupplier cancelRequest;
-    private final String node;
+    private final WorkflowRun.Site site;
+    private final WorkflowTasks tasks = new WorkflowTasks();
+    private final Cancellations cancellations;
+    private final Requests requests;
     private final Run run;
     private final List<Step> steps = new ArrayList<>();
     private final Map<Integer, Step> open = new TreeMap<>();
     private final Map<Integer, Step> changed = new TreeMap<>();
+
+    /** The latest failed attempt of each activity that no retry has made good, the newest last. */
+    private final SequencedMap<Integer, String> failures = new LinkedHashMap<>();
+
     private int next;
     private int shieldedAt = -1;
-    private boolean cancelDelivered;
-    private String status = "";
-    private String failure = "";
-    private @Nullable Error unwound;
 
-    TemporalSteps(Stored.Start start, Mailbox mailbox, BooleanSupplier cancelRequest, String node) {
+    /** The slot of the cancellation that took the place of parking, or -1. */
+    private int cancelledAt = -1;
+
+    private String status = "";
+
+    TemporalSteps(
+            WorkflowType type,
+            Stored.Start start,
+            Mailbox mailbox,
+            BooleanSupplier cancelRequest,
+            WorkflowRun.Site site) {
+        this.type = type;
         this.start = start;
         this.mailbox = mailbox;
-        this.cancelRequest = cancelRequest;
-        this.node = node;
+        this.site = site;
+        this.cancellations =
+                new Cancellations(() -> start.cancelRequested() || cancelRequest.getAsBoolean(), mailbox, tasks);
         Stored.Origin origin = start.origin();
         UUID id = UUID.fromString(origin.runId());
         long seed = id.getMostSignificantBits() * 31 + id.getLeastSignificantBits() + origin.generation();
         this.run = new Run(
-                Stored.position(Workflow.getInfo().getWorkflowId()).key(),
+                WorkflowIds.position(WorkflowRun.name()).key(),
                 origin.runId(),
                 origin.version(),
                 seed * 0x9E3779B97F4A7C15L,
                 Instant.ofEpochMilli(Workflow.getInfo().getRunStartedTimestampMillis()));
-    }
-
-    /** Returns the time after which Temporal repeats an attempt that still sends heartbeats. */
-    static Duration longestAttempt(ActivityType type) {
-        return type.options().timeout().plusMinutes(1);
+        this.requests = new Requests(type, origin, run.key(), tasks);
     }
 
     /** Throws the error that has unwound the code, even if the code has swallowed it. */
     void check() {
-        if (unwound != null) {
-            throw unwound;
-        }
-    }
-
-    private Error halt(String prefix, String text) {
-        check();
-        unwound = new Halt(prefix, text);
-        return unwound;
-    }
-
-    private boolean cancelRequested() {
-        return start.cancelRequested() || cancelRequest.getAsBoolean();
+        tasks.check();
     }
 
     boolean cancellationPending() {
-        return cancelRequested() && !cancelDelivered;
+        cancellations.admit();
+        return cancellations.pending();
+    }
+
+    /** Tells the monitor something once, and not in each replay. */
+    private void report(Consumer<WorkflowMonitor> news) {
+        if (!WorkflowUnsafe.isReplaying()) {
+            news.accept(site.catalog().monitor());
+        }
     }
 
     /** Takes the next slot, and begins its step unless the code passes it again after a resumption. */
@@ -111,12 +109,9 @@ final class TemporalSteps implements Steps {
         check();
         int slot = next++;
         if (slot == steps.size()) {
-            checkRoom();
+            tasks.checkRoom(shieldedAt >= 0);
             boolean cancelled = shieldedAt < 0 && cancellationPending();
-            Step step = cancelled ? new Step(slot, Kind.CANCEL, "") : new Step(slot, kind, name);
-            steps.add(step);
-            open.put(slot, step);
-            changed.put(slot, step);
+            Step step = cancelled ? add(Kind.CANCEL, "") : add(kind, name);
             if (cancelled) {
                 deliverCancellation(step);
             } else {
@@ -129,17 +124,12 @@ final class TemporalSteps implements Steps {
         return slot;
     }
 
-    private void checkRoom() {
-        long factor = shieldedAt < 0 ? 1 : 2;
-        long events = Workflow.getInfo().getHistoryLength();
-        long bytes = Workflow.getInfo().getHistorySize();
-        if (events >= factor * EVENTS_MAX || bytes >= factor * HISTORY_BYTES_MAX) {
-            throw halt(
-                    Halt.PARKED,
-                    "the history is full, with " + events + " events and " + bytes
-                            + " bytes; call continueAsNew before " + EVENTS_MAX + " events or " + HISTORY_BYTES_MAX
-                            + " bytes");
-        }
+    private Step add(Kind kind, String name) {
+        Step step = new Step(steps.size(), kind, name);
+        steps.add(step);
+        open.put(step.slot, step);
+        changed.put(step.slot, step);
+        return step;
     }
 
     private void move(Step step, Outcome outcome, Bytes value) {
@@ -149,18 +139,20 @@ final class TemporalSteps implements Steps {
         changed.put(step.slot, step);
         if (step.done()) {
             open.remove(step.slot);
-            step.withdraw();
+            step.cancelRequest();
         }
     }
 
     private void deliverCancellation(Step receiver) {
-        cancelDelivered = true;
+        if (cancellations.deliver()) {
+            report(monitor -> monitor.cancelledAgain(type.name(), run.key()));
+        }
         move(receiver, Outcome.CANCELLED, Bytes.EMPTY);
         for (Step step : List.copyOf(open.values())) {
             if (step.inBackOff()) {
                 move(step, Outcome.CANCELLED, Bytes.EMPTY);
             } else if (step.kind == Kind.CHILD) {
-                step.withdraw();
+                step.cancelRequest();
             }
         }
     }
@@ -171,31 +163,13 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public int activity(ActivityType type, Bytes arguments) {
-        return claim(Kind.ACTIVITY, type.name(), step -> {
-            step.activity = type;
+    public int activity(ActivityType activity, Bytes arguments) {
+        return claim(Kind.ACTIVITY, activity.name(), step -> {
+            step.activity = activity;
             step.arguments = arguments;
-            attempt(step);
+            step.printer = activity.checksArguments() ? activity::print : null;
+            requests.attempt(step);
         });
-    }
-
-    private void attempt(Step step) {
-        ActivityOptions options = ActivityOptions.newBuilder()
-                .setStartToCloseTimeout(longestAttempt(Objects.requireNonNull(step.activity)))
-                .setHeartbeatTimeout(SILENCE_MAX)
-                .setRetryOptions(RetryOptions.newBuilder()
-                        .setMaximumInterval(SILENCE_MAX)
-                        .build())
-                .build();
-        int number = step.attempts + 1;
-        Object call = Stored.encode(new Stored.Call(
-                start.origin().stepKey(step.slot), run.key(), number, number - step.forgiven, step.arguments));
-        step.attempting = true;
-        step.request(() -> Workflow.newUntypedActivityStub(options)
-                .executeAsync(step.name, byte[].class, call)
-                .handle((bytes, failed) -> failed == null
-                        ? Stored.decode(Stored.Outcome.class, bytes)
-                        : new Stored.Outcome(Bytes.EMPTY, Fault.of(failed), -1)));
     }
 
     @Override
@@ -204,40 +178,12 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public int child(WorkflowType type, Bytes input) {
-        return claim(Kind.CHILD, type.name(), step -> {
-            String key = start.origin().stepKey(step.slot);
-            String runId =
-                    UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString();
-            var origin = new Stored.Origin(runId, 0, type.options().version(), Bytes.EMPTY, 0);
-            ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
-                    .setWorkflowId(Stored.id(type.name(), key))
-                    .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE)
-                    .setParentClosePolicy(ParentClosePolicy.PARENT_CLOSE_POLICY_REQUEST_CANCEL)
-                    .setMemo(Map.of(Stored.PROGRESS, Stored.encode(new Stored.Progress(origin))))
-                    .build();
-            Object argument = Stored.encode(new Stored.Start(origin, input));
-            step.request(() -> Workflow.newUntypedChildWorkflowStub(type.name(), options)
-                    .executeAsync(byte[].class, argument)
-                    .handle((bytes, failed) -> failed == null
-                            ? Stored.decode(Stored.Outcome.class, bytes)
-                            : new Stored.Outcome(Bytes.EMPTY, childFault(failed), -1)));
+    public int child(WorkflowType child, Bytes input) {
+        return claim(Kind.CHILD, child.name(), step -> {
+            step.arguments = input;
+            step.printer = child::print;
+            requests.child(step, child);
         });
-    }
-
-    private static Fault childFault(RuntimeException failed) {
-        return switch (Objects.requireNonNullElse(failed.getCause(), failed)) {
-            case ApplicationFailure own ->
-                new Fault(
-                        own.getType().equals(WorkflowState.CANCELLED.name())
-                                ? own.getType()
-                                : WorkflowState.FAILED.name(),
-                        own.getOriginalMessage());
-            case CanceledFailure cancelled -> new Fault(WorkflowState.CANCELLED.name(), "cancelled");
-            case TerminatedFailure terminated -> new Fault(WorkflowState.TERMINATED.name(), "terminated");
-            case Throwable other ->
-                new Fault(WorkflowState.FAILED.name(), Fault.of(other).text());
-        };
     }
 
     @Override
@@ -247,11 +193,76 @@ final class TemporalSteps implements Steps {
 
     @Override
     public Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch) {
-        return join(claim(Kind.SIGNAL, name, step -> {
-            if (limit != null && !mailbox.has(name)) {
-                step.requestTimer(limit);
+        Instant begun = Step.now();
+        Result result;
+        do {
+            result = join(claim(Kind.SIGNAL, name, step -> {
+                step.mismatch = mismatch;
+                if (limit != null && !mailbox.has(name)) {
+                    step.requestTimer(Waits.max(Duration.ZERO, limit.minus(Duration.between(begun, Step.now()))));
+                }
+            }));
+        } while (result.outcome() == Outcome.FAILED);
+        return result;
+    }
+
+    private void receive(Step step, Bytes signal) {
+        String mismatch = step.mismatch.apply(signal);
+        if (!tasks.decide("set-aside-" + step.slot, mismatch != null)) {
+            move(step, Outcome.OK, signal);
+            return;
+        }
+        String reason = Objects.requireNonNullElse(mismatch, "earlier code expected another type");
+        step.fault = new Fault("set aside", reason);
+        move(step, Outcome.FAILED, Bytes.EMPTY);
+        report(monitor -> monitor.signalSetAside(type.name(), run.key(), step.name, reason));
+    }
+
+    @Override
+    public void withdraw(int slot) {
+        check();
+        Step step = steps.get(slot);
+        // After a resumption the code passes this call again, and must not give up the resumed step.
+        if (step.done() || step.withdrawn || step.forgiven > 0 || !tasks.decide("withdraw-" + slot, true)) {
+            return;
+        }
+        step.withdrawn = true;
+        giveUp(step);
+    }
+
+    private void giveUp(Step step) {
+        if (step.kind == Kind.CHILD) {
+            step.cancelRequest();
+        } else if (!step.attempting) {
+            move(step, Outcome.CANCELLED, Bytes.EMPTY);
+        }
+    }
+
+    /** Temporal refuses to close a run that has a new signal. It repeats the task, in which the code finds it. */
+    @Override
+    public void returned() {
+        check();
+    }
+
+    @Override
+    public @Nullable String cancelInsteadOfParking() {
+        if (!tasks.canCompensate()) {
+            return null;
+        }
+        if (cancelledAt < 0) {
+            if (!cancellations.outnumberDeliveries()) {
+                return null;
             }
-        }));
+            tasks.reopen();
+            cancellations.admit();
+            cancellations.deliver();
+            cancelledAt = add(Kind.CANCEL, "").slot;
+            for (Step step : List.copyOf(open.values())) {
+                step.withdrawn = step.kind == Kind.ACTIVITY;
+                giveUp(step);
+            }
+        }
+        return "cancelled";
     }
 
     @Override
@@ -270,13 +281,25 @@ final class TemporalSteps implements Steps {
             advance(step);
             if (!step.done()) {
                 boolean busy = open.values().stream().anyMatch(each -> each.attempting);
-                publish(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step));
-                block(() -> cancels(step)
-                        || (step.kind == Kind.SIGNAL && mailbox.has(step.name))
-                        || open.values().stream().anyMatch(Step::answered));
+                publish(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step), failure(), null);
+                awaitNews(step);
             }
         }
         return step.result();
+    }
+
+    private void awaitNews(Step step) {
+        BooleanSupplier news = () -> cancels(step)
+                || (step.kind == Kind.SIGNAL && mailbox.has(step.name))
+                || open.values().stream().anyMatch(Step::answered);
+        do {
+            tasks.block(() -> news.getAsBoolean() || cancellations.arrived());
+            cancellations.admit();
+        } while (!news.getAsBoolean());
+    }
+
+    private String failure() {
+        return failures.isEmpty() ? "" : failures.lastEntry().getValue();
     }
 
     private String waitingFor(Step step) {
@@ -291,15 +314,15 @@ final class TemporalSteps implements Steps {
     /** Returns whether a cancellation ends the wait for a step. */
     private boolean cancels(Step step) {
         return shieldedAt < 0
-                ? cancellationPending() && !step.attempting
-                : step.slot < shieldedAt && cancelRequested() && step.inBackOff();
+                ? cancellations.pending() && !step.attempting
+                : step.slot < shieldedAt && cancellations.requested() && step.inBackOff();
     }
 
     /** Takes Temporal's answers, and ends the awaited step if it can end. */
     private void advance(Step awaited) {
         Bytes signal = awaited.kind == Kind.SIGNAL && !cancels(awaited) ? mailbox.take(awaited.name) : null;
         if (signal != null) {
-            move(awaited, Outcome.OK, signal);
+            receive(awaited, signal);
         }
         // Before the answers, so that no attempt begins whose back-off the cancellation ends, and again after them.
         cancelWait(awaited);
@@ -331,21 +354,26 @@ final class TemporalSteps implements Steps {
 
     private void answered(Step step, Stored.Outcome answer) {
         if (step.inBackOff()) {
-            attempt(step);
+            requests.attempt(step);
             return;
         }
+        compare(step, answer.recorded());
         Fault fault = answer.fault();
         step.fault = fault;
         if (step.attempting) {
             step.attempting = false;
             step.attempts++;
-            failure = fault == null
-                    ? failure
-                    : "attempt " + step.attempts + " at activity '" + step.name + "': " + fault.text();
+            failures.remove(step.slot);
+            if (fault != null) {
+                failures.put(
+                        step.slot, "attempt " + step.attempts + " at activity '" + step.name + "': " + fault.text());
+            }
         }
-        if (answer.retryAfter() >= 0) {
+        if (answer.retryAfter() >= 0 && step.withdrawn) {
+            move(step, Outcome.CANCELLED, Bytes.EMPTY);
+        } else if (answer.retryAfter() >= 0) {
             move(step, Outcome.RETRYING, Bytes.EMPTY);
-            checkRoom();
+            tasks.checkRoom(shieldedAt >= 0);
             step.requestTimer(Duration.ofMillis(answer.retryAfter()));
         } else {
             move(
@@ -355,26 +383,36 @@ final class TemporalSteps implements Steps {
         }
     }
 
-    private void block(Supplier<Boolean> condition) {
-        try {
-            Workflow.await(condition);
-        } catch (Error evicted) {
-            unwound = evicted;
-            throw evicted;
+    /** Parks the run if the code that made a call now makes it with other arguments. */
+    private void compare(Step step, @Nullable RecordedArguments recorded) {
+        Function<Bytes, String> printer = step.printer;
+        if (recorded == null || printer == null || recorded.matches(step.arguments)) {
+            return;
         }
+        String difference =
+                "step " + step.slot + " was recorded as " + step.kind.name().toLowerCase(Locale.ROOT) + " '" + step.name
+                        + "' " + recorded.difference(step.arguments, printer);
+        if (recorded.madeBy(type)) {
+            throw tasks.halt(
+                    Halt.PARKED,
+                    difference + ". Make the code deterministic, for example by sorting what it iterates over");
+        }
+        site.listener().argumentsChanged(type.name(), run.key(), difference);
     }
 
     /** It is called whether or not anything has changed, so that a new status text is no change of the history. */
-    private void publish(WorkflowState state, String waitingFor) {
+    private void publish(WorkflowState state, String waitingFor, String failure, Ending.@Nullable Closed end) {
         var progress = new Stored.Progress(
                 start.origin(),
                 state,
                 status,
                 waitingFor,
                 failure,
-                cancelRequested(),
+                cancellations.requested(),
                 steps.size(),
-                Workflow.currentTimeMillis());
+                Workflow.currentTimeMillis(),
+                end == null ? null : end.fault(),
+                end != null && cancellations.requested() ? end.result() : null);
         List<HistoryEntry> entries = changed.values().stream().map(Step::entry).toList();
         changed.clear();
         Workflow.upsertMemo(Map.of(
@@ -383,16 +421,16 @@ final class TemporalSteps implements Steps {
 
     /** Waits until a failed compensation may be tried again. The code must then run from the top. */
     void awaitResumption(Ending.Parked parked) {
-        failure = Names.shown(parked.reason(), 2 * Fault.TEXT_MAX);
         int before = mailbox.resumptions();
-        publish(WorkflowState.PARKED, "");
-        block(() -> mailbox.resumptions() > before);
+        publish(WorkflowState.PARKED, "", Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), null);
+        tasks.block(() -> mailbox.resumptions() > before);
         Step step = steps.get(parked.retry());
         step.forgiven = step.attempts;
         open.put(step.slot, step);
         move(step, Outcome.RETRYING, Bytes.EMPTY);
-        attempt(step);
-        failure = "";
+        step.withdrawn = false;
+        requests.attempt(step);
+        failures.clear();
         next = 0;
         shieldedAt = -1;
     }
@@ -403,13 +441,19 @@ final class TemporalSteps implements Steps {
             step.outcome = Outcome.CANCELLED;
             changed.put(step.slot, step);
         }
-        failure = end.failure();
-        publish(end.state(), "");
+        List<String> unread = mailbox.names();
+        publish(end.state(), WorkflowMonitor.describeUnread(unread), end.failure(), end);
+        if (!unread.isEmpty()) {
+            report(monitor -> monitor.signalsUnread(type.name(), run.key(), unread));
+        }
+        if (end.state() == WorkflowState.FAILED) {
+            report(monitor -> monitor.executionFailed(type.name(), run.key(), end.failure(), end.fault()));
+        }
     }
 
     @Override
     public Error stall(String lacking) {
-        return halt(Halt.STALLED, lacking + " on node '" + node + "'");
+        return tasks.halt(Halt.STALLED, lacking + " on node '" + site.node() + "'");
     }
 
     @Override
@@ -419,23 +463,9 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public void withdraw(int slot) {
-        check();
-    }
-
-    @Override
-    public void returned() {
-        check();
-    }
-
-    @Override
-    public @Nullable String cancelInsteadOfParking() {
-        return null;
-    }
-
-    @Override
     public void shield() {
         check();
+        next = Math.max(next, cancelledAt + 1);
         shieldedAt = next;
     }
 }

@@ -21,6 +21,8 @@ import io.temporal.common.WorkflowExecutionHistory;
 import io.temporal.worker.Worker;
 import io.temporal.worker.WorkerFactory;
 import io.temporal.worker.WorkerOptions;
+import io.temporal.worker.tuning.CompositeTuner;
+import io.temporal.worker.tuning.FixedSizeSlotSupplier;
 import io.temporal.workflow.DynamicWorkflow;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -29,14 +31,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Runs this node's workflow and activity code for Temporal, once the code is registered and the server answers. */
-final class Workers {
+final class Workers implements WorkflowRun.Listener {
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
     private static final Duration AGAIN = Duration.ofSeconds(5);
-    private static final int GRACE_SECONDS = 2;
-    private static final int ACTIVITIES_MAX = 256;
+    private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
+    private static final int WORKFLOW_TASKS_MAX = 200;
     private static final int REPORTS_KEPT = 10_000;
 
     /** The first replay creates the application's beans. This is just below the timeout of a workflow task. */
@@ -47,6 +50,8 @@ final class Workers {
     private final Executions executions;
     private final WorkflowCatalog catalog;
     private final SqlSteps sql;
+    private final Intake intake;
+    private final ActivityHost activities;
     private final Driver driver;
     private final ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final LinkedHashSet<WorkflowParked> reported = new LinkedHashSet<>();
@@ -62,6 +67,10 @@ final class Workers {
         this.executions = executions;
         this.catalog = catalog;
         this.sql = sql;
+        this.intake = new Intake(node.config()
+                .number(ConfigKeys.named("muster.workflow.max-activities"))
+                .orElseThrow());
+        this.activities = new ActivityHost(node, catalog, sql, intake);
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
         if (node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"))) {
@@ -113,7 +122,7 @@ final class Workers {
     private boolean open(String row) {
         try {
             return executions
-                    .find(ActivityHost.workflowId(row))
+                    .findById(ActivityHost.workflowId(row))
                     .filter(found -> !found.state().closed())
                     .isPresent();
         } catch (ServiceException unknown) {
@@ -123,7 +132,7 @@ final class Workers {
 
     private void poll() {
         WorkerFactory made = WorkerFactory.newInstance(server.client());
-        worker(made, this::parked).registerActivitiesImplementations(new ActivityHost(node.host(), catalog, sql));
+        worker(made, this).registerActivitiesImplementations(activities);
         boolean kept = false;
         try {
             made.start();
@@ -142,17 +151,24 @@ final class Workers {
         Worker worker = owner.newWorker(
                 server.taskQueue(),
                 WorkerOptions.newBuilder()
-                        .setMaxConcurrentActivityExecutionSize(ACTIVITIES_MAX)
+                        .setWorkerTuner(new CompositeTuner(
+                                new FixedSizeSlotSupplier<>(WORKFLOW_TASKS_MAX),
+                                intake,
+                                new FixedSizeSlotSupplier<>(1),
+                                new FixedSizeSlotSupplier<>(1)))
+                        .setAllowActivityHeartbeatDuringShutdown(true)
                         .setMaxHeartbeatThrottleInterval(ActivityHost.HEARTBEAT)
                         .setDefaultDeadlockDetectionTimeout(DEADLOCK_MILLIS)
                         .build());
         worker.registerWorkflowImplementationFactory(
-                DynamicWorkflow.class, () -> new WorkflowRun(catalog, node.id(), application, listener));
+                DynamicWorkflow.class,
+                () -> new WorkflowRun(new WorkflowRun.Site(catalog, node.id(), application, listener)));
         return worker;
     }
 
     /** Temporal repeats the task of a parked run, so most reports are repetitions. */
-    private void parked(WorkflowParked event, @Nullable Throwable cause) {
+    @Override
+    public void parked(WorkflowParked event, @Nullable Throwable cause) {
         synchronized (reported) {
             if (!reported.add(event)) {
                 return;
@@ -164,27 +180,40 @@ final class Workers {
         node.host().start("muster-workflow", () -> catalog.parked(event, cause));
     }
 
+    @Override
+    public void argumentsChanged(String type, String key, String difference) {
+        catalog.monitor().argumentsChanged(type, key, difference);
+    }
+
     private @Nullable String mismatch() {
         // An execution that is parked already must not stop the update that fixes another one.
         return verify(false).stream()
                 .findFirst()
-                .map(first -> "MUSTER-0889 this node cannot replay workflow " + Stored.id(first.type(), first.key())
-                        + ": " + first.difference() + ". Deploy code that matches, or terminate the execution")
+                .map(first ->
+                        "MUSTER-0889 this node cannot replay workflow " + WorkflowIds.name(first.type(), first.key())
+                                + ": " + first.difference() + ". Deploy code that matches, or terminate the execution")
                 .orElse(null);
     }
 
-    /** Replays the open executions in a worker that never polls. */
-    List<WorkflowMismatch> verify(boolean alsoParked) {
+    /** Replays the open executions in a worker that never polls. Only a complete check has parked ones and warnings. */
+    List<WorkflowMismatch> verify(boolean complete) {
         List<WorkflowMismatch> all = new ArrayList<>();
+        AtomicReference<@Nullable String> warning = new AtomicReference<>();
         WorkerFactory dry = WorkerFactory.newInstance(server.client());
         try {
-            Worker worker = worker(dry, (event, cause) -> {});
+            Worker worker = worker(dry, new WorkflowRun.Listener() {
+                @Override
+                public void argumentsChanged(String type, String key, String difference) {
+                    warning.compareAndSet(null, WorkflowMismatch.WARNING + difference);
+                }
+            });
             for (Pages.Position name : executions.candidates(WorkflowQuery.ALL.withState(WorkflowState.RUNNING))) {
+                warning.set(null);
                 executions
-                        .find(Stored.id(name.type(), name.key()))
-                        .filter(found ->
-                                !found.state().closed() && (alsoParked || found.state() != WorkflowState.PARKED))
+                        .find(name.type(), name.key())
+                        .filter(found -> !found.state().closed() && (complete || found.state() != WorkflowState.PARKED))
                         .ifPresent(found -> difference(worker, name.type(), found)
+                                .or(() -> Optional.ofNullable(warning.get()).filter(text -> complete))
                                 .ifPresent(text ->
                                         all.add(new WorkflowMismatch(name.type(), name.key(), found.state(), text))));
                 if (all.size() == WorkflowEngine.MISMATCHES_MAX) {
@@ -218,23 +247,28 @@ final class Workers {
             // The SDK's message ends with a stack trace, whose last cause is the difference.
             String text = String.valueOf(e.getMessage());
             String cause = text.replaceFirst("(?s).*(Caused by: |error=)([\\w.$]+: )?", "");
-            return Optional.of(Names.shown(cause.lines().findFirst().orElse(text), Fault.TEXT_MAX));
+            return Optional.of(Names.shown(cause.lines().findFirst().orElse(text), 2 * Fault.TEXT_MAX));
         }
     }
 
-    /** Gives running activities a moment. Temporal repeats the others on another node. */
-    void stop() {
+    /** Takes no further work, and gives running activities a grace. Temporal repeats the others on another node. */
+    void drain(Duration grace) {
         WorkerFactory running;
         synchronized (this) {
+            running = stopped ? null : factory;
             stopped = true;
-            running = factory;
         }
+        activities.beginShutdown();
         driver.stop();
         if (running != null) {
             running.shutdown();
-            running.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
+            running.awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS);
             running.shutdownNow();
-            running.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
+            running.awaitTermination(AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    void stop() {
+        drain(node.config().duration(ConfigKeys.named("muster.shutdown.grace")).orElseThrow());
     }
 }

@@ -4,6 +4,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.common.converter.EncodedValues;
@@ -15,7 +16,7 @@ import io.temporal.workflow.DynamicWorkflow;
 import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
 import io.temporal.workflow.unsafe.WorkflowUnsafe;
-import java.util.Map;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -25,45 +26,50 @@ final class WorkflowRun implements DynamicWorkflow {
     /** Temporal terminates an execution whose argument exceeds 2 MiB. */
     private static final int START_BYTES_MAX = 1_900_000;
 
-    private final WorkflowCatalog catalog;
-    private final String node;
-    private final ClassLoader application;
-    private final Listener listener;
+    private final Site site;
 
-    /** Receives the runs that are parked. */
+    /** The node that a run is replayed on. */
+    record Site(WorkflowCatalog catalog, String node, ClassLoader application, Listener listener) {}
+
+    /** Receives what a replay finds. By default it ignores everything. */
     interface Listener {
-        void parked(WorkflowParked event, @Nullable Throwable cause);
+        default void parked(WorkflowParked event, @Nullable Throwable cause) {}
+
+        default void argumentsChanged(String type, String key, String difference) {}
     }
 
-    WorkflowRun(WorkflowCatalog catalog, String node, ClassLoader application, Listener listener) {
-        this.catalog = catalog;
-        this.node = node;
-        this.application = application;
-        this.listener = listener;
+    WorkflowRun(Site site) {
+        this.site = site;
+    }
+
+    /** Returns the {@code type/key} of the run on this thread. */
+    static String name() {
+        byte[] whole = (byte[]) Workflow.getMemo(WorkflowIds.MEMO, byte[].class);
+        return whole == null ? Workflow.getInfo().getWorkflowId() : new String(whole, StandardCharsets.UTF_8);
     }
 
     @Override
     public Object execute(EncodedValues arguments) {
-        Thread.currentThread().setContextClassLoader(application);
+        Thread.currentThread().setContextClassLoader(site.application());
         Stored.Start start = Stored.decode(Stored.Start.class, arguments.get(0, byte[].class));
-        WorkflowType type = catalog.workflow(Workflow.getInfo().getWorkflowType());
+        WorkflowType type = site.catalog().workflow(Workflow.getInfo().getWorkflowType());
         int version = start.origin().version();
         if (type == null || type.options().version() < version) {
             throw new Halt(
                     Halt.STALLED,
-                    "a node that can run version " + version + " of this workflow; node '" + node + "' "
+                    "a node that can run version " + version + " of this workflow; node '" + site.node() + "' "
                             + (type == null ? "lacks it" : "has an older one"));
         }
         Mailbox mailbox = new Mailbox(start);
         Workflow.registerListener(mailbox);
         Promise<String> cancellation = CancellationScope.current().getCancellationRequest();
-        TemporalSteps steps = new TemporalSteps(start, mailbox, cancellation::isCompleted, node);
+        TemporalSteps steps = new TemporalSteps(type, start, mailbox, cancellation::isCompleted, site);
         AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
         // The steps deliver the cancellation themselves, at the same places as the built-in engine.
         Workflow.newDetachedCancellationScope(() -> ending.set(run(type, start.input(), steps)))
                 .run();
         return switch (Objects.requireNonNull(ending.get())) {
-            case Ending.Closed end -> close(end, steps, cancellation.isCompleted());
+            case Ending.Closed end -> close(end, start, steps, cancellation.isCompleted());
             case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox);
             case Ending.Parked parked -> throw new Halt(Halt.PARKED, parked.reason());
         };
@@ -78,7 +84,8 @@ final class WorkflowRun implements DynamicWorkflow {
                 return ending;
             }
             if (!WorkflowUnsafe.isReplaying()) {
-                listener.parked(new WorkflowParked(type.name(), steps.run().key(), parked.reason()), parked.cause());
+                site.listener()
+                        .parked(new WorkflowParked(type.name(), steps.run().key(), parked.reason()), parked.cause());
             }
             if (parked.retry() < 0) {
                 return parked;
@@ -87,15 +94,17 @@ final class WorkflowRun implements DynamicWorkflow {
         }
     }
 
-    private static byte[] close(Ending.Closed end, TemporalSteps steps, boolean cancelled) {
+    private static byte[] close(Ending.Closed end, Stored.Start start, TemporalSteps steps, boolean cancelled) {
         steps.close(end);
         if (end.state() == WorkflowState.COMPLETED) {
-            return Stored.encode(Stored.Outcome.of(end.result()));
+            return Stored.encode(Stored.Outcome.of(end.result()).repeating(start.recorded()));
         }
+        Fault fault = new Fault(end.state().name(), end.failure()).causedBy(end.fault());
+        Object forParent = Stored.encode(Stored.Outcome.of(fault).repeating(start.recorded()));
         throw end.state() == WorkflowState.CANCELLED && cancelled
                 ? new CanceledFailure(end.failure())
                 : ApplicationFailure.newNonRetryableFailure(
-                        end.failure(), end.state().name());
+                        end.failure(), end.state().name(), forParent);
     }
 
     private static Object continueAsNew(
@@ -112,7 +121,7 @@ final class WorkflowRun implements DynamicWorkflow {
         }
         Workflow.continueAsNew(
                 ContinueAsNewOptions.newBuilder()
-                        .setMemo(Map.of(Stored.PROGRESS, Stored.encode(new Stored.Progress(next))))
+                        .setMemo(Stored.memo(name(), next))
                         .build(),
                 new Object[] {start});
         throw new IllegalStateException("continueAsNew has returned");

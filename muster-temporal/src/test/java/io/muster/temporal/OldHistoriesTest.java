@@ -6,6 +6,10 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.muster.MusterNode;
+import io.muster.Preset;
+import io.muster.service.Service;
+import io.muster.service.Services;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.temporal.api.history.v1.History;
 import io.temporal.client.WorkflowClient;
@@ -40,10 +44,20 @@ class OldHistoriesTest {
     private ManagedChannel channel;
     private WorkflowServiceStubs stubs;
     private Worker worker;
+    private Services services;
 
     @BeforeAll
     void createWorker() throws IOException {
-        WorkflowCatalog catalog = new WorkflowCatalog();
+        services = Services.start(
+                MusterNode.builder()
+                        .preset(Preset.DEVELOPMENT)
+                        .nodeId("n1")
+                        .host("127.0.0.1")
+                        .port(0)
+                        .memory()
+                        .property("muster.shards", "1"),
+                Service.WORKFLOWS);
+        WorkflowCatalog catalog = (WorkflowCatalog) services.workflowRegistry();
         ReleasedWorkflow.register(catalog, step -> "an activity ran in a replay", trace::add);
         // A replay asks the server only for its capabilities. One without methods counts as having none.
         String name = InProcessServerBuilder.generateName();
@@ -60,7 +74,8 @@ class OldHistoriesTest {
                         .build());
         worker.registerWorkflowImplementationFactory(
                 DynamicWorkflow.class,
-                () -> new WorkflowRun(catalog, "n1", getClass().getClassLoader(), (event, cause) -> {}));
+                () -> new WorkflowRun(new WorkflowRun.Site(
+                        catalog, "n1", getClass().getClassLoader(), new WorkflowRun.Listener() {})));
     }
 
     @AfterAll
@@ -69,6 +84,7 @@ class OldHistoriesTest {
         stubs.shutdownNow();
         channel.shutdownNow();
         emptyServer.shutdownNow();
+        services.close();
     }
 
     @ParameterizedTest

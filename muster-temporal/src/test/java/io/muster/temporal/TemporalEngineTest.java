@@ -10,12 +10,16 @@ import io.muster.Preset;
 import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.CancelledException;
+import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
@@ -26,17 +30,25 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.TemporalServer;
 import io.muster.testing.proxy.FreePort;
+import io.temporal.api.common.v1.Memo;
+import io.temporal.api.workflowservice.v1.PauseWorkflowExecutionRequest;
+import io.temporal.api.workflowservice.v1.StartWorkflowExecutionRequest;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -59,6 +71,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
 
     private final Map<String, String> properties = new TreeMap<>();
     private Services services;
+    private int version = 1;
 
     @TempDir
     Path directory;
@@ -66,7 +79,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
     private static synchronized String target() {
         if (server == null) {
             server = TemporalServer.start(
-                    IntStream.range(0, 24).mapToObj(i -> "test" + i).toList());
+                    IntStream.range(0, 64).mapToObj(i -> "test" + i).toList());
         }
         return server.target();
     }
@@ -90,7 +103,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
                 .dataDirectory(directory);
         properties.forEach(node::property);
         services = Services.start(node, Service.WORKFLOWS);
-        register(services.workflowRegistry(), 1, services.node().host());
+        register(services.workflowRegistry(), version, services.node().host());
         workflows = services.workflows();
         return workflows;
     }
@@ -191,6 +204,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
 
     @Test
     void anActivityWhoseNodeStopsRunsAgainAndLosesNoAttempt() throws Exception {
+        properties.put("muster.shutdown.grace", "500ms");
         scripts.put("k", (wf, work) -> {
             work.a("before");
             work.slow("slow", 3500);
@@ -206,6 +220,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
 
     @Test
     void aWrongTargetOrNamespaceIsNamedAndKeepsTheNodeRunning() {
+        properties.put("muster.write.timeout", "3s");
         properties.put("muster.temporal.namespace", "absent");
         String text = assertThrows(ServiceException.class, () -> start("k", (wf, work) -> ""))
                 .getMessage();
@@ -218,6 +233,169 @@ class TemporalEngineTest extends WorkflowEngineContract {
             assertTrue(refused.getMessage().contains("127.0.0.1:" + closed.number()), refused::getMessage);
             assertTrue(refused.retryable());
         }
+    }
+
+    @Test
+    void aStopLetsAnActivityFinishAndDoesNotRecordItsFailure() throws Exception {
+        CountDownLatch begun = new CountDownLatch(1);
+        openWith(() -> {
+            begun.countDown();
+            pass(Duration.ofSeconds(3));
+            effects.add(Thread.interrupted() ? "interrupted" : "finished");
+            throw new SQLException("the pool is closed");
+        });
+        workflows.start(Booking.class, "k", "");
+        assertTrue(begun.await(1, TimeUnit.MINUTES));
+        openWith(() -> effects.add("again"));
+        var run = workflows.handle(Booking.class, "k");
+        run.join(LIMIT);
+        assertEquals(List.of("finished", "again"), effects);
+        assertEquals(1, run.history().getFirst().attempts());
+    }
+
+    private void openWith(Books code) {
+        open();
+        Books books = services.workflowRegistry().activities(Books.class, code, name -> ActivityOptions.DEFAULT);
+        services.workflowRegistry().register(Booking.class, WorkflowOptions.named("booking"), () -> new Booking(books));
+    }
+
+    @Test
+    void aFanOutLargerThanOneTaskCompletesAndReplaysWithItsMarkers() throws Exception {
+        var run = start("k", (wf, work) -> {
+            List<Task<Integer>> sizes = new ArrayList<>();
+            for (int i = 0; i < 24; i++) {
+                sizes.add(wf.start(() -> work.size(new byte[200_000])));
+            }
+            wf.start(() -> work.flaky(9)).cancel();
+            String sum = "" + sizes.stream().mapToInt(Task::join).sum();
+            try {
+                wf.receive("never", String.class);
+            } catch (CancelledException first) {
+                assertThrows(CancelledException.class, () -> wf.receive("never", String.class));
+            }
+            return sum + wf.receive("go", String.class);
+        });
+        reach(run, WorkflowState.WAITING);
+        run.signal("go", 7);
+        run.cancel();
+        Await.until("the second wait", LIMIT, () -> run.describe().steps() == 27);
+        run.cancel();
+        Await.until("the wrong signal", LIMIT, () -> run.describe().steps() == 29);
+        var again = open().handle(Scripted.class, "k");
+        assertEquals(List.of(), workflows.verify());
+        again.signal("go", "!");
+        assertEquals("4800000!", again.join(LIMIT));
+        assertEquals(List.of("try1"), effects);
+    }
+
+    @Test
+    void aReplayWithOtherArgumentsParksTheSameCodeAndOnlyWarnsOfChangedCode() throws Exception {
+        AtomicReference<String> payee = new AtomicReference<>("ann");
+        reach(start("k", (wf, work) -> work.a(payee.get()) + wf.receive("go", String.class)), WorkflowState.WAITING);
+        payee.set("bob");
+        var run = open().handle(Scripted.class, "k");
+        run.signal("go", "!");
+        String failure = reach(run, WorkflowState.PARKED).failure();
+        assertTrue(failure.contains("with (ann), but the code passes (bob)"), failure);
+        scripts.put("next", (wf, work) -> work.a(payee.get()) + wf.receive("go", String.class));
+        reach(workflows.start(Scripted.class, "warned", "next"), WorkflowState.WAITING);
+        payee.set("cy");
+        version = 2;
+        var warned = open().handle(Scripted.class, "warned");
+        List<WorkflowMismatch> found = workflows.verify();
+        assertTrue(!found.isEmpty() && found.stream().allMatch(WorkflowMismatch::warning), found::toString);
+        warned.signal("go", "!");
+        assertEquals("bob!", warned.join(LIMIT));
+    }
+
+    @Test
+    void activitiesThatWaitForWorkflowsHoldNoSlotAndAWaitForOneIsShown() throws Exception {
+        properties.put("muster.workflow.max-activities", "1");
+        var queue = start("queue", (wf, work) -> {
+            wf.start(() -> work.slow("one", 2500));
+            wf.start(() -> work.slow("two", 2500));
+            return "";
+        });
+        Await.until("the wait", LIMIT, () -> queue.describe().waitingFor().contains("max-activities=1"));
+        Await.until(
+                "its end",
+                LIMIT,
+                () -> effects.size() == 1 && queue.describe().waitingFor().isEmpty());
+        scripts.put("inner", (wf, work) -> work.a("x"));
+        var run = start("k", (wf, work) -> {
+            List<Task<String>> all = new ArrayList<>();
+            for (int i = 0; i < 24; i++) {
+                all.add(wf.start(() -> work.nested("inner")));
+            }
+            return all.stream().map(Task::join).reduce("", String::concat);
+        });
+        assertEquals("x".repeat(24), run.join(LIMIT));
+    }
+
+    @Test
+    void aLongKeyGetsAShortIdAndALongIdIsStillFound() throws Exception {
+        String stem = "k".repeat(200) + "\u00e9".repeat(54);
+        scripts.put("next", (wf, work) -> wf.key() + wf.receive("go", String.class));
+        var run = start(stem + "1", (wf, work) -> wf.continueAsNew("next"));
+        reach(run, WorkflowState.WAITING);
+        Server raw = new Server(services.node());
+        try {
+            Executions executions = new Executions(raw);
+            Executions.Found found = executions.find("script", stem + "1").orElseThrow();
+            assertEquals(255, WorkflowIds.bytes(found.run().getWorkflowId()).length);
+            Bytes input = executions.firstInput(found).orElseThrow();
+            var origin = new Stored.Origin(
+                    UUID.randomUUID().toString(), 0, 1, found.origin().inputHash(), 0);
+            var asReleased = StartWorkflowExecutionRequest.newBuilder()
+                    .setNamespace(raw.namespace())
+                    .setRequestId(origin.runId())
+                    .setWorkflowId("script/" + stem + "2")
+                    .setInput(Stored.payloads(new Stored.Start(origin, input, null)))
+                    .setMemo(Memo.newBuilder()
+                            .putFields(Stored.PROGRESS, Stored.payload(Stored.encode(new Stored.Progress(origin)))));
+            asReleased.getWorkflowTypeBuilder().setName("script");
+            asReleased.getTaskQueueBuilder().setName(raw.taskQueue());
+            raw.write(stub -> stub.startWorkflowExecution(asReleased.build()));
+            assertEquals(
+                    origin.runId(),
+                    workflows.start(Scripted.class, stem + "2", stem + "1").runId());
+        } finally {
+            raw.close();
+        }
+        List<String> both = List.of(stem + "1", stem + "2");
+        WorkflowQuery query = WorkflowQuery.ALL.withType("script").withKeyPrefix(stem);
+        Await.until("both keys in the list", LIMIT, () -> both.equals(keysOf(query)));
+        for (String key : both) {
+            var handle = workflows.handle(Scripted.class, key);
+            handle.signal("go", "!");
+            assertEquals(key + "!", handle.join(LIMIT));
+        }
+    }
+
+    private List<String> keysOf(WorkflowQuery query) {
+        return workflows.list(query).executions().stream()
+                .map(WorkflowInfo::key)
+                .toList();
+    }
+
+    @Test
+    void aPausedExecutionStaysOpen() {
+        var run = start("k", (wf, work) -> wf.receive("go", String.class));
+        reach(run, WorkflowState.WAITING);
+        Server raw = new Server(services.node());
+        try {
+            raw.write(stub -> stub.pauseWorkflowExecution(PauseWorkflowExecutionRequest.newBuilder()
+                    .setNamespace(raw.namespace())
+                    .setWorkflowId("script/k")
+                    .setRequestId(UUID.randomUUID().toString())
+                    .build()));
+        } finally {
+            raw.close();
+        }
+        assertTrue(reach(run, WorkflowState.WAITING).waitingFor().contains("pause"));
+        // The list follows with a delay.
+        pass(SECOND);
+        assertEquals(List.of("k"), keysOf(WorkflowQuery.ALL.withState(WorkflowState.WAITING)));
     }
 
     interface Books {

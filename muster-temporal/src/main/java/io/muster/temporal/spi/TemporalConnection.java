@@ -10,7 +10,7 @@ public interface TemporalConnection {
     /**
      * Changes the options, once for each start of a node.
      *
-     * @param options the options, with the target already set
+     * @param options the options, with the target, TLS and the API key already set from the configuration
      */
     void configure(WorkflowServiceStubsOptions.Builder options);
 }

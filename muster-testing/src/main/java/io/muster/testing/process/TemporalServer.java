@@ -25,6 +25,7 @@ public final class TemporalServer implements AutoCloseable {
         command.addAll(List.of("--ip", "127.0.0.1", "--port", Integer.toString(port.number())));
         command.addAll(List.of("--disable-config-file", "--disable-config-env"));
         command.addAll(List.of("--dynamic-config-value", "frontend.enableServerVersionCheck=false"));
+        command.addAll(List.of("--dynamic-config-value", "frontend.WorkflowPauseEnabled=true"));
         // By default a timer may fire up to a second late.
         command.addAll(List.of("--dynamic-config-value", "history.timerProcessorMaxTimeShift=\"20ms\""));
         namespaces.forEach(name -> command.addAll(List.of("--namespace", name)));
