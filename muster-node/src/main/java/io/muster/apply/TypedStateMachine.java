@@ -150,7 +150,7 @@ public final class TypedStateMachine implements CommandHandler {
         byte[] bytes = result.bytes();
 
         if (bytes.length > 0 && bytes[0] == VALUE) {
-            return (R) (results == null ? null : results.decode(bytes, 1));
+            return (R) (results == null ? null : results.decodeInSameOrder(bytes, 1));
         }
         if (bytes.length == 0 || bytes[0] != FAILURE) {
             throw new ApplicationFailedException(
@@ -193,7 +193,7 @@ public final class TypedStateMachine implements CommandHandler {
             return failed(e);
         }
         try {
-            return tagged(VALUE, results == null ? new byte[0] : results.encode(value));
+            return tagged(VALUE, results == null ? new byte[0] : results.encodeInAnyOrder(value));
         } catch (NotEncodableException e) {
             return failed(e);
         }

@@ -29,8 +29,23 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if one breaks a rule that its type cannot express; nothing has left the caller
      */
     public byte[] encode(@Nullable Object[] arguments) {
+        return encode(arguments, SortOrders.Policy.REFUSE);
+    }
+
+    /**
+     * Like {@link #encode}, but accepts a sorted collection that loses its order, to repeat a recorded call.
+     *
+     * @param arguments one per parameter
+     * @throws NotEncodableException if one breaks a rule that its type cannot express
+     */
+    public byte[] encodeInAnyOrder(@Nullable Object[] arguments) {
+        return encode(arguments, SortOrders.Policy.IGNORE);
+    }
+
+    private byte[] encode(@Nullable Object[] arguments, SortOrders.Policy policy) {
         checkCount(arguments);
         Packer out = new Packer();
+        out.sortOrders(policy);
         out.beSorted();
         out.tuple(arguments.length);
         for (int i = 0; i < arguments.length; i++) {

@@ -1,5 +1,9 @@
 package io.muster.codec;
 
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.SortedMap;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
@@ -14,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the concrete class of a collection in a snapshot where the decoder would otherwise create another one. For
  * example, a {@code Map} field may hold a {@code TreeMap} whose order later writes rely on. Arguments and results carry
- * no form; their declared type decides.
+ * no form; their declared type decides, and {@link SortOrders} detects an order that would be lost.
  *
  * <pre>
  *  collection  {str form: [value, ...]}
@@ -65,7 +69,7 @@ final class CollectionForms {
             this.comparator = comparator;
         }
 
-        static Order of(Object container) {
+        static Order of(@Nullable Object container) {
             Comparator<?> found = Containers.comparator(container);
             if (found == null || found.equals(Comparator.naturalOrder())) {
                 return NATURAL;
@@ -84,8 +88,8 @@ final class CollectionForms {
     private CollectionForms() {}
 
     /** Opens a collection of which the reader would make another one. */
-    static void begin(Packer out, Collection<Object> value, @Nullable Object made, Class<?> usual) {
-        String form = out.exact() ? other(value, made, usual) : null;
+    static void begin(Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+        String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
         if (form != null) {
             out.map(1);
             out.end();
@@ -94,15 +98,35 @@ final class CollectionForms {
     }
 
     /** Opens a map of which the reader would make another one. */
-    static void begin(Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> usual) {
-        String form = out.exact() ? other(value, made, usual) : null;
+    static void begin(Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+        String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
         if (form != null) {
             out.tuple(2);
             out.string(form);
         }
     }
 
-    private static @Nullable String other(Object value, @Nullable Object made, Class<?> usual) {
+    /** Applies the packer's policy to a value that is not part of a snapshot. */
+    private static @Nullable String outsideState(
+            Packer out, Object value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+        if (out.sortOrders() == SortOrders.Policy.IGNORE
+                || !SortOrders.sorts(value)
+                || !SortOrders.lost(value, made, declared, kind)) {
+            return null;
+        }
+        Class<?> type = kind.sorted() ? kind.type() : value instanceof SortedMap<?, ?> ? TreeMap.class : value instanceof SortedSet<?> ? TreeSet.class : value.getClass();
+        Order order = Order.of(value);
+        if (out.sortOrders() == SortOrders.Policy.KEEP
+                && order != Order.OWN
+                && Containers.isSorted(type)
+                && declared.isAssignableFrom(type)) {
+            return type.getSimpleName() + order.suffix;
+        }
+        throw SortOrders.refusal(value, declared);
+    }
+
+    private static @Nullable String other(Object value, @Nullable Object made, Containers.Kind<?> kind) {
+        Class<?> usual = kind.type();
         Class<?> type = value.getClass();
         Order order = Order.of(value);
         boolean same = made == null
@@ -127,6 +151,10 @@ final class CollectionForms {
                     "",
                     "a " + type.getName() + ", which overrides its superclass and cannot be restored",
                     "Keep it in a field that the constructor initializes, or move its logic into the write");
+        }
+        if (!known && kind.sorted() && order != Order.OWN && order != Order.of(made)) {
+            // A view, such as a descending map, is restored as the usual class in the same order.
+            return usual.getSimpleName() + order.suffix;
         }
         return known ? name + order.suffix : null;
     }

@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import java.util.List;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     }
 
     private void write(Packer out, Collection<Object> value, @Nullable Object made) {
-        CollectionForms.begin(out, value, made, kind.type());
+        CollectionForms.begin(out, value, made, declared, kind);
         int count = value.size();
         out.array(count);
         if (out.canWait(count) && inner.immutable(new HashSet<>())) {
@@ -96,8 +98,16 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     @SuppressWarnings("NullAway") // the target was made for elements of this type, null among them if it allows null
     private Collection<Object> fill(Unpacker in, Collection<Object> target) {
         int count = in.array();
+        List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
-            target.add(inner.take(in));
+            Object element = inner.take(in);
+            target.add(element);
+            if (read != null) {
+                read.add(element);
+            }
+        }
+        if (read != null && !SortOrders.sameSequence(read, target)) {
+            in.noteReordered();
         }
         in.end();
         return target;

@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.muster.LargeMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -24,7 +26,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     }
 
     private void write(Packer out, Map<Object, Object> value, @Nullable Object made) {
-        CollectionForms.begin(out, value, made, kind.type());
+        CollectionForms.begin(out, value, made, declared, kind);
         int count = value.size();
         out.map(count);
         if (out.canWait(count) && key.immutable(new HashSet<>()) && inner.immutable(new HashSet<>())) {
@@ -100,9 +102,16 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     @SuppressWarnings("NullAway") // the target was made for keys and values of these types
     private Map<Object, Object> fill(Unpacker in, Map<Object, Object> target) {
         int count = in.map();
+        List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
             Object entryKey = key.take(in);
             target.put(entryKey, inner.take(in));
+            if (read != null) {
+                read.add(entryKey);
+            }
+        }
+        if (read != null && !SortOrders.sameSequence(read, target.keySet())) {
+            in.noteReordered();
         }
         in.end();
         return target;

@@ -47,7 +47,20 @@ final class ObjectShape implements Shape<Object> {
     @Override
     public void write(Packer out, Object value) {
         checkClass(value);
-        members.write(out, value, out.exact() ? sample() : null);
+        members.write(out, value, out.exact() || needsSample(out, value) ? sample() : null);
+    }
+
+    /** The reader refills what the constructor creates, so that decides whether a field keeps its comparator. */
+    private boolean needsSample(Packer out, Object value) {
+        for (int i = 0; i < members.count() && out.sortOrders() != SortOrders.Policy.IGNORE; i++) {
+            Members.Member member = members.member(i);
+            Shape<?> shape = member.shape();
+            if ((shape instanceof CollectionShape || shape instanceof MapShape)
+                    && SortOrders.sorts(member.getter().get(value))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

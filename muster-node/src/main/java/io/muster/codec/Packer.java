@@ -48,6 +48,7 @@ public final class Packer {
     private int depth;
 
     private boolean exact;
+    private SortOrders.Policy sortOrders = SortOrders.Policy.IGNORE;
 
     private boolean sorted;
 
@@ -97,6 +98,14 @@ public final class Packer {
     /** Makes collections record their concrete class from here on; for states, see {@link CollectionForms}. */
     public void beExact() {
         exact = true;
+    }
+
+    void sortOrders(SortOrders.Policy policy) {
+        sortOrders = policy;
+    }
+
+    SortOrders.Policy sortOrders() {
+        return sortOrders;
     }
 
     boolean exact() {

@@ -40,10 +40,27 @@ public final class TypeCodec<T> {
      * Encodes a value. Equal values are equal bytes in every JVM, since what a write returns is part of the digest.
      *
      * @param value the value; null if the type is not a primitive
-     * @throws NotEncodableException if it breaks a rule that its type cannot express
+     * @throws NotEncodableException if it breaks a rule that its type cannot express, or holds a sorted collection
+     *     that would lose its order
      */
     public byte[] encode(@Nullable T value) {
+        return encode(value, SortOrders.Policy.REFUSE);
+    }
+
+    /**
+     * Like {@link #encode}, but accepts a sorted collection that loses its order. It is for bytes that every release
+     * must compute alike, such as the result of a write.
+     *
+     * @param value the value; null if the type is not a primitive
+     * @throws NotEncodableException if it breaks a rule that its type cannot express
+     */
+    public byte[] encodeInAnyOrder(@Nullable T value) {
+        return encode(value, SortOrders.Policy.IGNORE);
+    }
+
+    private byte[] encode(@Nullable T value, SortOrders.Policy policy) {
         Packer out = new Packer(capacity);
+        out.sortOrders(policy);
         out.beSorted();
         write(out, value);
         int needed = Math.min(CAPACITY_MAX, out.size() + Long.BYTES);
@@ -68,6 +85,28 @@ public final class TypeCodec<T> {
         Unpacker in = new Unpacker(bytes, offset, bytes.length - offset);
         T value = read(in);
         in.finish();
+        return value;
+    }
+
+    /**
+     * Decodes what {@link #encodeInAnyOrder} returned, from an offset to the end.
+     *
+     * @param bytes the bytes
+     * @param offset where the value begins
+     * @throws NotEncodableException if a sorted collection would have another order than the encoded one
+     * @throws MalformedValueException if the bytes are not a value of this type
+     */
+    public @Nullable T decodeInSameOrder(byte[] bytes, int offset) {
+        Unpacker in = new Unpacker(bytes, offset, bytes.length - offset);
+        in.watchOrder();
+        T value = read(in);
+        in.finish();
+        if (in.reordered()) {
+            throw new NotEncodableException(
+                    where,
+                    "a sorted collection has lost its order, because its comparator is not stored",
+                    "The write has been applied. Return a List, LinkedHashSet or LinkedHashMap, or use the natural order");
+        }
         return value;
     }
 
@@ -148,8 +187,11 @@ public final class TypeCodec<T> {
             return value;
         }
         Packer out = new Packer();
+        out.sortOrders(SortOrders.Policy.KEEP);
         write(out, value);
-        return decode(out.toByteArray());
+        Unpacker in = new Unpacker(out.toByteArray());
+        in.beExact();
+        return read(in);
     }
 
     @Override

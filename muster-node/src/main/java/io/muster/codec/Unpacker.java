@@ -38,6 +38,8 @@ public final class Unpacker {
     private int depth;
 
     private boolean exact;
+    private boolean watchesOrder;
+    private boolean reordered;
 
     /** Reads a whole array: the array, not copied. */
     public Unpacker(byte[] bytes) {
@@ -87,6 +89,23 @@ public final class Unpacker {
     /** From here on collections may say what they are; the other side of {@link Packer#beExact}. */
     public void beExact() {
         exact = true;
+    }
+
+    /** From here on sorted collections report through {@link #noteReordered} if they change the order of the bytes. */
+    void watchOrder() {
+        watchesOrder = true;
+    }
+
+    boolean watchesOrder() {
+        return watchesOrder;
+    }
+
+    void noteReordered() {
+        reordered = true;
+    }
+
+    boolean reordered() {
+        return reordered;
     }
 
     boolean exact() {

@@ -62,7 +62,7 @@ public final class ResultCodec {
         }
         TypeCodec<Object> codec = method.result();
         try {
-            return tagged(VALUE, codec == null ? new byte[0] : codec.encode(value));
+            return tagged(VALUE, codec == null ? new byte[0] : codec.encodeInAnyOrder(value));
         } catch (NotEncodableException e) {
             // The same value is there on every replica, so this refusal is a result like any other.
             return failure(method, e);
@@ -97,7 +97,7 @@ public final class ResultCodec {
             throw failure(method, body, index);
         }
         TypeCodec<Object> codec = method.result();
-        return codec == null ? null : codec.decode(body);
+        return codec == null ? null : codec.decodeInSameOrder(body, 0);
     }
 
     /** Whether the write has thrown. */

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.codec.TypeVariables;
 import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.cdi.Read;

@@ -76,7 +76,7 @@ public final class ChangeSource implements CommandHandler {
                 if (feed.events.isInstance(event)) {
                     outbox.add(
                             new EventOutbox.Target(feed.topic, feed.type.name()),
-                            new TopicCommand.Event(position, feed.type.encode(event)));
+                            new TopicCommand.Event(position, feed.type.encodeEvent(event)));
                 }
             } catch (CommandRejectedException e) {
                 // The write has changed the state already, so it cannot be refused.

@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import java.util.function.Function;
 import io.muster.CommandRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
@@ -48,9 +49,18 @@ public record MessageType<T>(String name, TypeCodec<T> codec) {
     }
 
     Bytes encode(T message) {
+        return encode(message, codec::encode);
+    }
+
+    /** Encodes an event in apply, where every release must accept the same values. */
+    Bytes encodeEvent(T event) {
+        return encode(event, codec::encodeInAnyOrder);
+    }
+
+    private Bytes encode(T message, Function<T, byte[]> encoder) {
         byte[] bytes;
         try {
-            bytes = codec.encode(Objects.requireNonNull(message, "a message cannot be null"));
+            bytes = encoder.apply(Objects.requireNonNull(message, "a message cannot be null"));
         } catch (NotEncodableException e) {
             throw new CommandRejectedException(
                     CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
