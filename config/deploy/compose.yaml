@@ -15,7 +15,7 @@ x-node: &node
   secrets: [cluster]
   mem_limit: 1g
   restart: unless-stopped
-  stop_grace_period: 30s # longer than muster.shutdown.timeout
+  stop_grace_period: 40s # muster.shutdown.grace + muster.shutdown.timeout + 15 s
 
 services:
   n1:

@@ -55,7 +55,7 @@ spec:
         prometheus.io/port: "8080"
     spec:
       enableServiceLinks: false # their variables can collide with configuration keys
-      terminationGracePeriodSeconds: 30 # longer than preStop plus muster.shutdown.timeout
+      terminationGracePeriodSeconds: 45 # preStop + muster.shutdown.grace + muster.shutdown.timeout + 15 s
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

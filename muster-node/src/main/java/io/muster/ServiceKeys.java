@@ -23,6 +23,15 @@ final class ServiceKeys {
                     ConfigKeys.Default.computed("3 T"),
                     "Time without a renewal after which a node loses its locks, singletons and schedules."),
             new ConfigKeys.Key(
+                    "muster.shutdown.grace",
+                    ConfigKeys.Type.DURATION,
+                    0,
+                    24L * 3600 * 1000,
+                    List.of(),
+                    ConfigKeys.Default.of("15s"),
+                    "Time that running activities, entity calls, singletons, scheduled runs and consumers get to finish"
+                            + " at a graceful shutdown. `muster.shutdown.timeout` starts afterwards."),
+            new ConfigKeys.Key(
                     "muster.collections.max-bytes",
                     ConfigKeys.Type.SIZE,
                     1L << 10,

@@ -1,5 +1,9 @@
 package io.muster.service;
 
+import java.util.concurrent.CompletableFuture;
+import io.muster.service.internal.Waits;
+import io.muster.Host;
+import io.muster.ConfigKeys;
 import io.muster.Backup;
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
@@ -57,9 +61,14 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  */
 public final class Services implements AutoCloseable {
+    /** The longest time that a module needs after the grace period, to interrupt its work and hand it over. */
+    private static final Duration AFTER_GRACE = Duration.ofSeconds(5);
+
     private final MusterConfig config;
     private final Map<Service, ServiceModule> modules = new EnumMap<>(Service.class);
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final AtomicBoolean draining = new AtomicBoolean();
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
@@ -286,8 +295,53 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Stops the services. Singletons, scheduled runs and holders of locks get 15 seconds to finish. Further calls have
-     * no effect.
+     * Stops taking work on this node, and waits for the work that is running: activities, entity calls, singletons,
+     * scheduled runs and consumers. Work that outlasts {@code muster.shutdown.grace} is interrupted.
+     *
+     * <p>Call this method before closing what that work uses, such as a connection pool. This node can still call all
+     * services until {@link #close}, but only other nodes run the resulting work. Further calls only wait for the first.
+     */
+    public void drain() {
+        MusterNode known = node;
+        if (known == null || config.membership().witness()) {
+            return;
+        }
+        Host host = known.host();
+        Duration grace =
+                config.duration(ConfigKeys.named("muster.shutdown.grace")).orElseThrow();
+        if (draining.compareAndSet(false, true)) {
+            CompletableFuture<?>[] all = shardsAnd(modules.values())
+                    .map(module -> startDrain(module, host, grace))
+                    .toArray(CompletableFuture<?>[]::new);
+            try {
+                Waits.doneUninterruptibly(host, CompletableFuture.allOf(all), grace.plus(AFTER_GRACE));
+            } finally {
+                drained.complete(true);
+            }
+        }
+        Waits.doneUninterruptibly(host, drained, grace.plus(AFTER_GRACE));
+    }
+
+    private static CompletableFuture<Boolean> startDrain(ServiceModule module, Host host, Duration grace) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        host.start("muster-drain", () -> {
+            try {
+                module.drain(grace);
+            } finally {
+                done.complete(true);
+            }
+        });
+        return done;
+    }
+
+    /** {@return whether this node has stopped taking work, through {@link #drain} or {@link #close}} */
+    public boolean draining() {
+        return draining.get();
+    }
+
+    /**
+     * Stops the services, after a {@link #drain}. Holders of locks get the rest of the same grace period. Further calls
+     * have no effect.
      */
     @Override
     public void close() {
@@ -296,6 +350,7 @@ public final class Services implements AutoCloseable {
             return;
         }
         try {
+            drain();
             if (!config.membership().witness()) {
                 shardsAnd(List.copyOf(modules.values()).reversed()).forEach(ServiceModule::stop);
             }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import jakarta.enterprise.event.Shutdown;
 import io.muster.MusterNode;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
@@ -210,6 +211,21 @@ public class MusterExtension implements Extension {
         MusterLifecycle known = lifecycle;
         if (known != null) {
             known.startServices(archive());
+        }
+    }
+
+    /** Before the application's own observers, which may close what running work needs. */
+    void drainAtShutdown(@Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) Shutdown event) {
+        drain(event);
+    }
+
+    /** Containers differ in which of the two events they fire first. */
+    void drain(
+            @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
+                    Object event) {
+        MusterLifecycle known = lifecycle;
+        if (known != null) {
+            known.drain();
         }
     }
 

@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * reachable to report what the node is waiting for.
  */
 public final class MusterLifecycle {
+    /**
+     * The priority of the observers that call {@link #drain}, far below those that applications use. It is not the
+     * smallest integer, because a container may compare priorities by subtraction.
+     */
+    public static final int DRAIN_PRIORITY = -1_000_000;
+
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Deployment deployment;
@@ -165,6 +171,13 @@ public final class MusterLifecycle {
         Throwable[] suppressed = failure.getSuppressed();
         for (Throwable each : suppressed.length == 0 ? new Throwable[] {failure} : suppressed) {
             LOG.log(Level.WARNING, "an asynchronous observer of " + event + " failed", each);
+        }
+    }
+
+    /** Ends the work of the services, which needs the application's beans. The node still answers calls. */
+    public synchronized void drain() {
+        if (running != null) {
+            services.drain();
         }
     }
 

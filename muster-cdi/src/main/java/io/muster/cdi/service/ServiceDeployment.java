@@ -184,6 +184,11 @@ public final class ServiceDeployment {
         }
     }
 
+    /** Stops taking work, and waits for the running work; see {@link Services#drain}. */
+    public void drain() {
+        services.drain();
+    }
+
     /** Stops the services; call it before the node is closed. */
     public void stop() {
         services.close();

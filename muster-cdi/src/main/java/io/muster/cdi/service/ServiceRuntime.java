@@ -32,6 +32,9 @@ public class ServiceRuntime {
     /** Returns why a service keeps this node unready, or empty. */
     public Optional<String> unready() {
         Services running = services;
+        if (running != null && running.draining()) {
+            return Optional.of("the node is stopping");
+        }
         return running != null && running.runs(Service.WORKFLOWS)
                 ? running.workflows().unready()
                 : Optional.empty();

@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import java.time.Duration;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
 import java.util.Map;
@@ -12,6 +13,12 @@ public interface ServiceModule {
     /** Starts the drivers without waiting for a leader. */
     void start(MusterNode node);
 
-    /** Ends the work of this node within a bounded time, while the node still runs. */
+    /**
+     * Stops taking work, waits for the running work, and interrupts what is left after the grace period. The modules
+     * drain at the same time, each on its own thread. Callers can still use the service afterwards.
+     */
+    default void drain(Duration grace) {}
+
+    /** Ends the drivers of a drained module within a bounded time, while the node still runs. */
     void stop();
 }

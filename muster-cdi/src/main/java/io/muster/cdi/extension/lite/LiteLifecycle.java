@@ -1,5 +1,7 @@
 package io.muster.cdi.extension.lite;
 
+import jakarta.enterprise.context.BeforeDestroyed;
+import jakarta.enterprise.context.ApplicationScoped;
 import io.muster.cdi.extension.MusterLifecycle;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -100,6 +102,18 @@ public class LiteLifecycle {
         lifecycle().startServices(container);
     }
 
+    /** Before the application's own observers, which may close what running work needs. */
+    void drainAtShutdown(@Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) Shutdown event) {
+        drain(event);
+    }
+
+    /** Containers differ in which of the two events they fire first. */
+    void drain(
+            @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
+                    Object event) {
+        deployed().ifPresent(MusterLifecycle::drain);
+    }
+
     void stop(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) Shutdown event) {
         stopNode();
     }
@@ -107,12 +121,10 @@ public class LiteLifecycle {
     /** A failed start fires no shutdown event, and a reload in development mode needs the port and the directory. */
     @PreDestroy
     void stopNode() {
-        MusterLifecycle known;
-        synchronized (this) {
-            known = lifecycle;
-        }
-        if (known != null) {
-            known.stop();
-        }
+        deployed().ifPresent(MusterLifecycle::stop);
+    }
+
+    private synchronized Optional<MusterLifecycle> deployed() {
+        return Optional.ofNullable(lifecycle);
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * released only after the work has ended, so the work never runs twice at once on one node.
  */
 public final class Campaign implements AutoCloseable {
-    /** How long cancelled work may continue before it is interrupted. */
-    static final Duration GRACE = Duration.ofSeconds(15);
+    /** How long work may continue after {@link #close} before it is interrupted. */
+    private static final Duration GRACE = Duration.ofSeconds(15);
 
     /** How long a stop waits for interrupted work. */
     static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
@@ -95,7 +95,7 @@ public final class Campaign implements AutoCloseable {
                 tenure = won;
             }
             hold.ended().thenAccept(lost -> {
-                if (lost) {
+                if (lost && !won.finishing()) {
                     abort(won);
                 } else {
                     won.cancel();

@@ -41,7 +41,8 @@ public final class LockService implements Locks {
     private final Driver expirer;
     private final Runnable unsubscribe;
     private final Set<Campaign> campaigns = new LinkedHashSet<>();
-    private boolean stopping;
+    private volatile boolean stopping;
+    private volatile long graceEnd;
 
     /** Starts the threads that renew this node's lease and, on the leader, expire the others. */
     public LockService(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table) {
@@ -120,10 +121,19 @@ public final class LockService implements Locks {
 
     @Override
     public AutoCloseable campaign(String name, Consumer<Held> onElected) {
+        return campaign(name, onElected, false);
+    }
+
+    /** Like {@link #campaign}, but a stop of the node interrupts the callback only after the grace period. */
+    public AutoCloseable campaignWithGrace(String name, Consumer<Held> onElected) {
+        return campaign(name, onElected, true);
+    }
+
+    private AutoCloseable campaign(String name, Consumer<Held> onElected, boolean withGrace) {
         WorkflowThread.forbid("an election");
         return start(stored(name), tenure -> {
             // The callback has no other way to learn that the campaign is closing.
-            tenure.onCancel(tenure.hold()::lose);
+            tenure.onCancel(() -> tenure.giveUp(withGrace && stopping));
             onElected.accept(tenure.hold());
             while (!tenure.cancelled()) {
                 tenure.sleep(Duration.ofDays(1));
@@ -154,22 +164,27 @@ public final class LockService implements Locks {
         campaigns.remove(campaign);
     }
 
-    /** Cancels all campaigns, and renews the lease until all holders have finished or their time has passed. */
-    public void stop() {
+    /** Cancels all campaigns, waits for their work, and interrupts what is left after the grace period. */
+    public void drain(Duration grace) {
+        long deadline = Waits.deadline(host, grace);
+        graceEnd = deadline;
         List<Campaign> running;
         synchronized (this) {
             stopping = true;
             running = List.copyOf(campaigns);
         }
-        long deadline = Waits.deadline(host, Campaign.GRACE);
         running.forEach(Campaign::cancel);
         running.forEach(campaign -> await(campaign.finished(), deadline));
         running.forEach(Campaign::interrupt);
         long last = Waits.deadline(host, Campaign.AFTER_INTERRUPT);
         running.forEach(campaign -> await(campaign.finished(), last));
-        // Only now, because a singleton may need a lock in order to finish.
+    }
+
+    /** Refuses new requests, and renews the lease until all holders have finished or the grace period has ended. */
+    public void stop() {
+        // Only now, because running work and the application's shutdown code may need a lock in order to finish.
         requests.stop();
-        keeper.holds().forEach(hold -> await(hold.ended(), deadline));
+        keeper.holds().forEach(hold -> await(hold.ended(), graceEnd));
         keeper.stop();
         expirer.stop();
         unsubscribe.run();

@@ -11,6 +11,7 @@ public final class Tenure {
     private final Hold hold;
     private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     private volatile boolean interrupted;
+    private volatile boolean finishing;
 
     Tenure(Host host, Hold hold) {
         this.host = host;
@@ -41,6 +42,16 @@ public final class Tenure {
     @SuppressWarnings("FutureReturnValueIgnored") // the actions only signal
     public void onCancel(Runnable action) {
         cancelled.thenRun(action);
+    }
+
+    /** Reports the hold as lost to the work, which is interrupted at once unless it may finish. */
+    void giveUp(boolean mayFinish) {
+        finishing = mayFinish && hold.valid();
+        hold.lose();
+    }
+
+    boolean finishing() {
+        return finishing;
     }
 
     void cancel() {

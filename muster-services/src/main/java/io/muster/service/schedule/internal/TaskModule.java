@@ -1,5 +1,6 @@
 package io.muster.service.schedule.internal;
 
+import java.time.Duration;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
@@ -8,7 +9,6 @@ import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
-import io.muster.service.lock.Locks;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -49,7 +49,7 @@ public final class TaskModule implements ServiceModule {
     }
 
     /** Returns the locks of the started node. */
-    public Locks locks() {
+    public LockService locks() {
         return running().locks();
     }
 
@@ -61,6 +61,11 @@ public final class TaskModule implements ServiceModule {
     /** Returns the schedules of the started node. */
     public ClusterSchedules schedules() {
         return running().schedules();
+    }
+
+    @Override
+    public void drain(Duration grace) {
+        running().locks().drain(grace);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.muster.service.topic.internal;
 
-import io.muster.service.lock.Locks;
+import io.muster.service.lock.internal.LockService;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.Subscription;
 import java.util.List;
@@ -10,15 +10,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The durable consumers of this node. Each campaigns for a lock, so the bound on campaigns applies. Thread-safe. */
 final class Consumers {
-    private final Locks locks;
+    private final LockService locks;
     private final List<Running> all = new CopyOnWriteArrayList<>();
 
-    Consumers(Locks locks) {
+    Consumers(LockService locks) {
         this.locks = locks;
     }
 
     Subscription start(DurableConsumer<?> consumer) {
-        Running running = new Running(consumer, locks.campaign(consumer.lockName(), consumer::run));
+        Running running = new Running(consumer, locks.campaignWithGrace(consumer.lockName(), consumer::run));
         all.add(running);
         return running;
     }
@@ -35,7 +35,7 @@ final class Consumers {
         all.forEach(each -> each.consumer.wake());
     }
 
-    /** The lock service, which stops next, ends all campaigns within one grace period. */
+    /** Reports the end to the subscriptions. The lock service ends their campaigns. */
     void stop() {
         all.forEach(each -> each.closed.complete(CloseReason.STOPPED));
     }

@@ -1,12 +1,13 @@
 package io.muster.service.topic.internal;
 
+import java.time.Duration;
 import io.muster.ConfigKeys;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
-import io.muster.service.lock.Locks;
+import io.muster.service.lock.internal.LockService;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
@@ -28,14 +29,14 @@ public final class TopicModule implements ServiceModule, Topics {
             new ServiceState<>("topics", TopicCommand.class, TopicReply.class, new TopicState(tables));
     private final Map<Type, MessageType<?>> types = new ConcurrentHashMap<>();
     private final List<Runnable> onStop = new ArrayList<>();
-    private final Supplier<Locks> locks;
+    private final Supplier<LockService> locks;
     private volatile @Nullable Running running;
 
     private record Running(
             ServiceGroup<TopicCommand, TopicReply> group, long totalMax, Consumers consumers, TransientHub hub) {}
 
     /** Creates the module; the locks must have started before it. */
-    public TopicModule(Supplier<Locks> locks) {
+    public TopicModule(Supplier<LockService> locks) {
         this.locks = locks;
     }
 
@@ -67,6 +68,11 @@ public final class TopicModule implements ServiceModule, Topics {
     /** Starts to move the events of a group to their topics. */
     public synchronized void relay(String group, ChangeSource source) {
         onStop.add(new EventRelay(running().group, tables, running().totalMax, group, source.outbox()).start());
+    }
+
+    @Override
+    public void drain(Duration grace) {
+        running().hub.drain(grace);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.muster.service.topic.internal;
 
+import io.muster.service.internal.Waits;
+import java.time.Duration;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
@@ -95,6 +97,14 @@ final class TransientHub {
 
     private void deliver(Message message) {
         subscribers.forEach(subscriber -> subscriber.offer(message));
+    }
+
+    /** Ends all subscriptions, and waits for the handlers that are running. */
+    void drain(Duration grace) {
+        long deadline = Waits.deadline(node.host(), grace);
+        List<TransientSubscriber<?>> all = List.copyOf(subscribers);
+        stop();
+        all.forEach(each -> Waits.doneUninterruptibly(node.host(), each.idle(), Waits.left(node.host(), deadline)));
     }
 
     void stop() {

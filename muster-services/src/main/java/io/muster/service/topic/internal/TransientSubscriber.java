@@ -31,6 +31,7 @@ final class TransientSubscriber<T> implements Subscription {
     private final Consumer<TransientSubscriber<?>> onEnd;
     private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
     private long bytes;
     private boolean delivering;
     private boolean ended;
@@ -66,6 +67,7 @@ final class TransientSubscriber<T> implements Subscription {
         if (!delivering) {
             node.host().start("muster-topic-subscriber", this::deliver);
             delivering = true;
+            idle = new CompletableFuture<>();
         }
         return true;
     }
@@ -73,8 +75,16 @@ final class TransientSubscriber<T> implements Subscription {
     private synchronized @Nullable Message next() {
         Waiting next = waiting.poll();
         delivering = next != null;
+        if (!delivering) {
+            idle.complete(true);
+        }
         bytes -= next == null ? 0 : next.message.size();
         return next == null ? null : next.message;
+    }
+
+    /** Returns a future that completes when the handler has no message left. */
+    synchronized CompletableFuture<Boolean> idle() {
+        return idle;
     }
 
     private void deliver() {
