@@ -157,7 +157,7 @@ public class MusterExtension implements Extension {
         Problems problems = new Problems();
         Optional<Deployment> deployment =
                 new DeploymentReader(container, ConfigProvider.getConfig(), problems).read(replicated, bystanders);
-        Optional<ServiceDeployment> used = deployment.map(checked -> services.inspect(checked, problems));
+        Optional<ServiceDeployment> used = deployment.map(checked -> services.inspect(checked, container, problems));
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDefinitionError);
         if (deployment.isPresent()) {

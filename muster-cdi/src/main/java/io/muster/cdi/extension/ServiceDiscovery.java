@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import jakarta.enterprise.inject.spi.BeanContainer;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.WorkflowCodeCheck;
@@ -65,9 +66,9 @@ final class ServiceDiscovery {
         injected.add(type);
     }
 
-    ServiceDeployment inspect(Deployment deployment, Problems problems) {
+    ServiceDeployment inspect(Deployment deployment, BeanContainer container, Problems problems) {
         deployment.beans().forEach(bean -> bean(bean.javaClass()));
-        WorkflowCodeCheck.check(beans, problems);
+        WorkflowCodeCheck.check(beans, container, problems);
         return ServiceDeployment.inspect(beans, injected, deployment.config(), ServiceDiscovery::property, problems);
     }
 }

@@ -1,5 +1,8 @@
 package io.muster.cdi.service;
 
+import jakarta.enterprise.inject.Any;
+import java.util.Comparator;
+import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
@@ -27,7 +30,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,11 +66,14 @@ final class WorkflowBinding implements ServiceBinding {
                     .problems()
                     .error(1673, bean.getSimpleName(), "has @Activity on the class. Put it on each method");
         }
-        for (Method method : Inspection.methods(bean)) {
+        List<Method> methods = methods(bean);
+        for (Method method : methods) {
             Activity activity = method.getAnnotation(Activity.class);
             if (activity != null) {
-                activity(bean, method, activity, inspection);
-            } else if (declaredAbove(bean, method)) {
+                if (methods.stream().noneMatch(other -> overrides(bean, other, method))) {
+                    activity(bean, method, activity, inspection);
+                }
+            } else if (declaredAbove(bean, bean, method)) {
                 inspection
                         .problems()
                         .error(
@@ -79,14 +84,42 @@ final class WorkflowBinding implements ServiceBinding {
         }
     }
 
-    private static boolean declaredAbove(Class<?> type, Method method) {
+    /** Returns the methods of a class and its superclasses, and the activities that it inherits as default methods. */
+    private static List<Method> methods(Class<?> bean) {
+        return Stream.concat(
+                        Inspection.methods(bean).stream(),
+                        Inspection.declared(bean::getMethods).stream()
+                                .filter(method -> method.isDefault()
+                                        && !method.isSynthetic()
+                                        && method.isAnnotationPresent(Activity.class))
+                                .sorted(Comparator.comparing(Method::toString)))
+                .toList();
+    }
+
+    private static boolean overrides(Class<?> bean, Method method, Method inherited) {
+        return method.getDeclaringClass() != inherited.getDeclaringClass()
+                && inherited.getDeclaringClass().isAssignableFrom(method.getDeclaringClass())
+                && sameSignature(bean, method, inherited);
+    }
+
+    /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
+    private static boolean sameSignature(Class<?> bean, Method one, Method other) {
+        return one.getName().equals(other.getName()) && parameters(bean, one).equals(parameters(bean, other));
+    }
+
+    private static List<Class<?>> parameters(Class<?> bean, Method method) {
+        return Stream.of(new TypeVariables(bean).resolve(method.getGenericParameterTypes()))
+                .<Class<?>>map(TypeVariables::erasure)
+                .toList();
+    }
+
+    private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {
         return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
                 .filter(parent -> parent != Object.class)
                 .anyMatch(parent -> Inspection.declared(parent::getDeclaredMethods).stream()
-                                .anyMatch(other -> other.getName().equals(method.getName())
-                                        && other.isAnnotationPresent(Activity.class)
-                                        && Arrays.equals(other.getParameterTypes(), method.getParameterTypes()))
-                        || declaredAbove(parent, method));
+                                .anyMatch(other ->
+                                        other.isAnnotationPresent(Activity.class) && sameSignature(bean, other, method))
+                        || declaredAbove(bean, parent, method));
     }
 
     private void workflow(Class<?> bean, Workflow annotation, Inspection inspection) {
@@ -143,7 +176,7 @@ final class WorkflowBinding implements ServiceBinding {
                     duration("delay", annotation.delay(), inspection),
                     duration("timeout", annotation.timeout(), inspection),
                     annotation.sql());
-            trial.add(name, options, method, arguments -> null);
+            trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
             problems.error(1672, where, String.valueOf(e.getMessage()));
@@ -165,6 +198,7 @@ final class WorkflowBinding implements ServiceBinding {
         }
         WorkflowCatalog catalog = (WorkflowCatalog) services.workflowRegistry();
         catalog.hold(true);
+        catalog.addImplementations(implementations(beans));
         ActivityMethods methods =
                 beans.container().createInstance().select(ActivityMethods.class).get();
         for (Found found : activities) {
@@ -173,7 +207,7 @@ final class WorkflowBinding implements ServiceBinding {
             method.setAccessible(true);
             ActivityType.Body body = arguments -> beans.<Object, @Nullable Object>use(
                     erased(bean), target -> BeanAccess.invoke(method, target, arguments));
-            methods.add(found.bean(), method, catalog.add(found.name(), found.options(), method, body));
+            methods.add(found.bean(), method, catalog.add(found.name(), found.options(), found.bean(), method, body));
         }
         workflows.forEach((type, options) -> {
             Bean<?> bean = beans.find(type);
@@ -187,6 +221,14 @@ final class WorkflowBinding implements ServiceBinding {
             var unused = events.fireAsync(event);
             events.fire(event);
         });
+    }
+
+    /** The container knows all beans, whereas a CDI Lite build records only those that use Muster. */
+    private static List<Class<?>> implementations(BeanAccess beans) {
+        return beans.container().getBeans(Object.class, Any.Literal.INSTANCE).stream()
+                .<Class<?>>map(Bean::getBeanClass)
+                .filter(type -> type != null && !ServiceDeployment.beans().contains(type))
+                .toList();
     }
 
     @SuppressWarnings("unchecked") // the bean is only asked for instances

@@ -66,7 +66,7 @@ public class LiteLifecycle {
             (Stereotypes.isReplicated(type) ? replicated : bystanders).add(new ReflectedType<>(type, container));
         }
         Problems problems = new Problems();
-        WorkflowCodeCheck.check(application.classes(), problems);
+        WorkflowCodeCheck.check(application.classes(), container, problems);
         Config config = ConfigProvider.getConfig();
         Optional<MusterLifecycle> made = new DeploymentReader(container, config, problems)
                 .read(replicated, bystanders)

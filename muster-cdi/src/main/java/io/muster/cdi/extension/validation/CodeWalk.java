@@ -51,6 +51,11 @@ final class CodeWalk {
         boolean follow(Step call);
     }
 
+    /** Returns whether a class belongs to the JDK or to a specification, whose code is not followed. */
+    static boolean isForeign(String className) {
+        return FOREIGN.stream().anyMatch(className::startsWith);
+    }
+
     /** The class file of a class. */
     ClassFile file(Class<?> type) throws IOException {
         ClassFile file = files.get(type);
@@ -116,7 +121,7 @@ final class CodeWalk {
             // Reported as a step, but not followed.
             return Event.class;
         }
-        if (name.startsWith("[") || FOREIGN.stream().anyMatch(name::startsWith)) {
+        if (name.startsWith("[") || isForeign(name)) {
             return null;
         }
         try {
@@ -132,7 +137,7 @@ final class CodeWalk {
         Class<?> from = use.isVirtual() && type.isAssignableFrom(bean) ? bean : type;
         for (Class<?> at = from; at != null && at != Object.class; at = at.getSuperclass()) {
             try {
-                if (FOREIGN.stream().anyMatch(at.getName()::startsWith)) {
+                if (isForeign(at.getName())) {
                     return null;
                 }
                 if (file(at).declares(use.method())) {

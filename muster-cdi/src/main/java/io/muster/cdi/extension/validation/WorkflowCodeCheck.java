@@ -1,21 +1,22 @@
 package io.muster.cdi.extension.validation;
 
+import java.util.Arrays;
+import java.util.stream.Stream;
+import java.util.List;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import io.muster.cdi.Activity;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.service.workflow.WorkflowCode;
-import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,32 +26,30 @@ public final class WorkflowCodeCheck {
     private static final Pattern WAITS =
             Pattern.compile("java/lang/Thread\\.(sleep|join)|java/util/concurrent/TimeUnit\\.sleep"
                     + "|java/util/concurrent/locks/LockSupport"
-                    + "\\.park|java/util/\\w+\\.parallelStream|java/util/stream/\\w+\\.parallel\\(|io/muster/Host\\.");
+                    + "\\.park|io/muster/Host\\.");
 
-    private final CodeWalk walk = new CodeWalk();
+    private static final String NO_THREADS = "Use WorkflowContext.start or child";
+
     private final Class<?> workflow;
     private final Set<String> findings = new LinkedHashSet<>();
-    private final Set<Place> seen = new HashSet<>();
-
-    private record Place(Class<?> type, String method) {}
 
     private WorkflowCodeCheck(Class<?> workflow) {
         this.workflow = workflow;
     }
 
-    /** Checks the workflows among some bean classes. */
-    public static void check(Collection<Class<?>> beans, Problems problems) {
+    /** Checks the workflows among some enabled bean classes. The container resolves their injection points. */
+    public static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+        InjectedBeans injected = new InjectedBeans(container, beans);
         beans.stream()
                 .filter(bean -> bean.isAnnotationPresent(Workflow.class) && WorkflowCode.class.isAssignableFrom(bean))
                 .sorted(Comparator.comparing(Class::getName))
-                .forEach(bean -> new WorkflowCodeCheck(bean).check(problems));
+                .forEach(bean -> new WorkflowCodeCheck(bean).check(injected, problems));
     }
 
-    private void check(Problems problems) {
+    private void check(InjectedBeans injected, Problems problems) {
         for (Method run : workflow.getMethods()) {
             if (run.getName().equals("run") && run.getParameterCount() == 2 && !run.isBridge() && !reviewed(run)) {
-                inspect(run.getDeclaringClass(), run.getName() + CodeWalk.descriptor(run));
-                walk.from(run, workflow, this::follow);
+                new WorkflowWalk(injected, this::inspect, this::follow).from(workflow, run);
             }
         }
         findings.forEach(text -> problems.error(1675, workflow.getSimpleName() + ".run", text));
@@ -61,12 +60,21 @@ public final class WorkflowCodeCheck {
                 || code.getDeclaringClass().isAnnotationPresent(DeterminismReviewed.class);
     }
 
-    private boolean follow(CodeWalk.Step call) {
-        Class<?> type = call.use().isVirtual() && call.type().isAssignableFrom(workflow) ? workflow : call.type();
-        Method target = find(type, call.use());
-        if (target != null && target.isAnnotationPresent(Activity.class)) {
-            if (target.getDeclaringClass().isAssignableFrom(call.in())) {
-                findings.add("reaches a call of " + type.getSimpleName() + "." + target.getName()
+    /** An annotation on the declared type, or on its method, covers all implementations. */
+    private static boolean reviewed(Class<?> declared, Class<?> receiver, Method target) {
+        return reviewed(target)
+                || Stream.of(declared, receiver).anyMatch(type -> type.isAnnotationPresent(DeterminismReviewed.class))
+                || Stream.of(declared.getMethods())
+                        .filter(method -> method.getName().equals(target.getName()))
+                        .filter(method -> Arrays.equals(method.getParameterTypes(), target.getParameterTypes()))
+                        .anyMatch(WorkflowCodeCheck::reviewed);
+    }
+
+    private boolean follow(WorkflowWalk.Call call, Class<?> type, Method target) {
+        String name = CallChain.simpleName(type) + "." + target.getName();
+        if (target.isAnnotationPresent(Activity.class)) {
+            if (call.onThis()) {
+                findings.add("reaches a call of " + name
                         + " from its own class, which is not recorded as a step. Call the activity from the workflow");
             }
             return false;
@@ -79,56 +87,46 @@ public final class WorkflowCodeCheck {
                 && type.getPackage() != workflow.getPackage()) {
             return false;
         }
-        if (type.isAnnotationPresent(DeterminismReviewed.class) || (target != null && reviewed(target))) {
+        if (reviewed(call.owner(), type, target)) {
             return false;
         }
-        inspect(target == null ? type : target.getDeclaringClass(), call.use().method());
+        if (!call.onThis() && own(call.in()) && ThreadStarts.isAsynchronous(type, target)) {
+            findings.add("calls the asynchronous method " + name + place(call.in()) + NO_THREADS);
+        }
         return true;
     }
 
-    private static @Nullable Method find(Class<?> type, ClassFile.Use call) {
-        try {
-            for (Class<?> at = type; at != null; at = at.getSuperclass()) {
-                for (Method method : at.getDeclaredMethods()) {
-                    if ((method.getName() + CodeWalk.descriptor(method)).equals(call.method())) {
-                        return method;
-                    }
-                }
-            }
-            return null;
-        } catch (LinkageError optionalDependency) {
-            return null;
-        }
+    /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
+    private boolean own(Method method) {
+        return Objects.equals(
+                method.getDeclaringClass().getProtectionDomain().getCodeSource(),
+                workflow.getProtectionDomain().getCodeSource());
     }
 
-    /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
-    private void inspect(Class<?> type, String method) {
-        if (!Objects.equals(
-                        type.getProtectionDomain().getCodeSource(),
-                        workflow.getProtectionDomain().getCodeSource())
-                || !seen.add(new Place(type, method))) {
+    private static String place(Method method) {
+        return " in " + CallChain.simpleName(method.getDeclaringClass()) + "."
+                + method.getName().replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1") + ". ";
+    }
+
+    private void inspect(Method method, MethodBody body, List<WorkflowWalk.Call> calls) {
+        if (!own(method)) {
             return;
         }
-        String name = method.substring(0, method.indexOf('(')).replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1");
-        String place = " in " + type.getSimpleName() + "." + name + ". ";
-        try {
-            ClassFile file = walk.file(type);
-            for (ClassFile.Use use : file.uses(method)) {
-                String remedy = use.isCall() ? remedy(use) : null;
-                if (remedy != null) {
-                    findings.add("calls " + use.owner().substring(use.owner().lastIndexOf('/') + 1) + "." + use.name()
-                            + place + remedy);
-                }
+        for (WorkflowWalk.Call call : calls) {
+            ClassFile.Use use = call.use();
+            String remedy = ThreadStarts.matches(call.owner(), use) ? NO_THREADS : remedy(use);
+            if (remedy != null) {
+                findings.add("calls " + use.owner().substring(use.owner().lastIndexOf('/') + 1) + "." + use.name()
+                        + place(method) + remedy);
             }
-            MethodBody body = file.body(method);
-            if (body.handlers().stream()
-                    .anyMatch(handler -> UNWINDING.contains(handler.caught()) && !generated(body, handler))) {
-                findings.add("catches Throwable or Error" + place
-                        + "An error suspends a waiting workflow: catch Exception instead");
-            }
-        } catch (IOException noCode) {
-            // Abstract, native or unreadable: the checks at run time remain.
-            seen.remove(new Place(type, method));
+        }
+        if (ThreadStarts.createsParallelStream(body)) {
+            findings.add("creates a parallel stream" + place(method) + NO_THREADS);
+        }
+        if (body.handlers().stream()
+                .anyMatch(handler -> UNWINDING.contains(handler.caught()) && !generated(body, handler))) {
+            findings.add("catches Throwable or Error" + place(method)
+                    + "An error suspends a waiting workflow: catch Exception instead");
         }
     }
 
@@ -153,7 +151,7 @@ public final class WorkflowCodeCheck {
         return switch (kind) {
             case CLOCK -> "Use WorkflowContext.now()";
             case RANDOM, UUID -> "Use WorkflowContext.random(), or an activity";
-            case THREADS -> "Use WorkflowContext.start or child";
+            case THREADS -> NO_THREADS;
             default -> "Do the I/O in an activity";
         };
     }

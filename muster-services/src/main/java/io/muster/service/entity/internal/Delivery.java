@@ -125,7 +125,8 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
-        if (!leader.active()) {
+        // The shutdown itself may have caused the failure, so the next leader delivers the message again.
+        if (!leader.active() || (leader.stopping() && !method.declares(thrown))) {
             throw new InterruptedException();
         }
         return method.declares(thrown)

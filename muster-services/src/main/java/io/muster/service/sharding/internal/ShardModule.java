@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import java.time.Duration;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
@@ -115,11 +116,13 @@ public final class ShardModule implements ServiceModule {
         now.runners().values().forEach(ShardRunner::wake);
     }
 
-    /** Hands over the shards that this node leads. Its callers can still use all shards afterwards. */
+    /** Hands over each shard that this node leads when its work has ended. Callers can still use all shards. */
     @Override
-    public void stop() {
+    public void drain(Duration grace) {
         Started now = started();
         MusterNode node = now.shards().node();
+        // First, so that no work begins after a failure that is not recorded.
+        now.runners().values().forEach(ShardRunner::refuseWork);
         now.shards().beginStop();
         now.planner().stop();
         now.balancer().stop();
@@ -129,10 +132,7 @@ public final class ShardModule implements ServiceModule {
             handovers.add(done);
             node.host().start(name + "-stop", () -> {
                 try {
-                    runner.suspend();
-                    if (node.isLeader(name)) {
-                        node.administration().stepDown(name, ShardRunner.GRACE);
-                    }
+                    runner.leave(grace);
                 } catch (MusterException e) {
                     Driver.LOG.log(Level.DEBUG, () -> name + " was not handed over: " + e.getMessage());
                 } finally {
@@ -140,8 +140,12 @@ public final class ShardModule implements ServiceModule {
                 }
             });
         });
-        long deadline = Waits.deadline(node.host(), ShardRunner.GRACE.multipliedBy(3));
+        long deadline = Waits.deadline(node.host(), grace.plus(ShardRunner.GRACE.multipliedBy(2)));
         handovers.forEach(done -> Waits.doneUninterruptibly(node.host(), done, Waits.left(node.host(), deadline)));
-        now.runners().values().forEach(ShardRunner::stop);
+    }
+
+    @Override
+    public void stop() {
+        started().runners().values().forEach(ShardRunner::stop);
     }
 }

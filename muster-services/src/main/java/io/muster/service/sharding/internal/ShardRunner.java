@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Begins, supervises and ends the work of one shard on this node, as its leadership comes and goes. */
 final class ShardRunner {
-    /** How long running work may continue at a hand-over. */
+    /** How long running work may continue at a hand-over between running nodes. */
     static final Duration GRACE = Duration.ofSeconds(2);
 
     private static final Duration WHILE_LEADING = Duration.ofMillis(250);
@@ -26,6 +26,7 @@ final class ShardRunner {
     private final ArrayDeque<Long> toWithdraw = new ArrayDeque<>();
     private volatile @Nullable Running running;
     private volatile boolean suspended;
+    private volatile boolean left;
 
     private record Worker(PartWorker worker, Driver scans) {}
 
@@ -89,6 +90,10 @@ final class ShardRunner {
         if (now == null) {
             withdraw();
             long term = shards.leadingTerm(id);
+            if (term != 0 && left) {
+                // The node can win another election while its other work and the application are stopping.
+                stepDown();
+            }
             if (term == 0 || suspended) {
                 // The event of an election can come before the quorum has confirmed the leader.
                 return !suspended && shards.node().glance(id.name()).inLeaderRole()
@@ -166,13 +171,17 @@ final class ShardRunner {
 
     /** Lets running work finish, interrupts the rest, and begins nothing until {@link #resume}. */
     void suspend() {
+        suspend(GRACE);
+    }
+
+    private void suspend(Duration grace) {
         suspended = true;
         Running now = running;
         if (now == null) {
             return;
         }
         Host host = shards.node().host();
-        Waits.doneUninterruptibly(host, now.tenure().drain(), GRACE);
+        Waits.doneUninterruptibly(host, now.tenure().drain(), grace);
         now.tenure().end();
         if (now.tenure().attempted()) {
             // The driver does this too, but the node may be about to stop.
@@ -181,8 +190,33 @@ final class ShardRunner {
         }
     }
 
+    /** Lets no further work begin, without waiting. */
+    void refuseWork() {
+        suspended = true;
+        Running now = running;
+        if (now != null) {
+            var unused = now.tenure().drain();
+        }
+    }
+
+    /** Suspends the shard for good, and hands its leadership over. */
+    void leave(Duration grace) {
+        suspend(grace);
+        try {
+            stepDown();
+        } finally {
+            left = true;
+        }
+    }
+
+    private void stepDown() {
+        if (shards.node().isLeader(id.name())) {
+            shards.node().administration().stepDown(id.name(), GRACE);
+        }
+    }
+
     void resume() {
-        suspended = false;
+        suspended = shards.stopping();
         driver.wake();
     }
 

@@ -30,9 +30,9 @@ final class ActivityExceptions {
     /** What a copy needs besides class and message. The codec does not reach the fields of an SQL exception. */
     record Fields(Bytes encoded, @Nullable String sqlState, int errorCode) {}
 
-    ActivityExceptions(Payloads payloads, Method method) {
+    ActivityExceptions(Payloads payloads, Class<?> bean, Method method) {
         this.payloads = payloads;
-        this.owner = method.getDeclaringClass();
+        this.owner = bean;
         this.declared = List.of(method.getExceptionTypes());
     }
 

@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal;
 
+import java.lang.reflect.Type;
+import io.muster.codec.TypeVariables;
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
@@ -44,20 +46,22 @@ public final class ActivityType {
         Object call(@Nullable Object[] arguments) throws Exception;
     }
 
-    ActivityType(String name, ActivityOptions options, Method method, Payloads payloads, Body body) {
-        Class<?> returned = method.getReturnType();
+    ActivityType(String name, ActivityOptions options, Class<?> bean, Method method, Payloads payloads, Body body) {
+        TypeVariables variables = new TypeVariables(bean);
+        Type resultType = variables.resolve(method.getGenericReturnType());
+        Class<?> returned = TypeVariables.erasure(resultType);
         if (Future.class.isAssignableFrom(returned) || CompletionStage.class.isAssignableFrom(returned)) {
             throw new IllegalArgumentException(name
                     + " returns a future. Return the result itself, and use WorkflowContext.start for parallel work");
         }
         this.name = name;
         this.options = options;
-        this.arguments = payloads.arguments(method, name);
-        this.result = payloads.codec(method.getGenericReturnType(), "the result of " + name);
+        this.arguments = payloads.arguments(method, variables, name);
+        this.result = payloads.codec(resultType, "the result of " + name);
         this.placeholder =
                 returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
         this.body = body;
-        this.exceptions = new ActivityExceptions(payloads, method);
+        this.exceptions = new ActivityExceptions(payloads, bean, method);
         this.checksArguments = !method.isAnnotationPresent(UncheckedArguments.class);
     }
 

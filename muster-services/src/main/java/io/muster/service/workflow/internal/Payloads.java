@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.TypeVariables;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
@@ -46,8 +47,8 @@ public final class Payloads {
         return codecs.of(type, where);
     }
 
-    synchronized ArgumentsCodec arguments(Method method, String where) {
-        Type[] types = method.getGenericParameterTypes();
+    synchronized ArgumentsCodec arguments(Method method, TypeVariables variables, String where) {
+        Type[] types = variables.resolve(method.getGenericParameterTypes());
         String[] names =
                 Stream.of(method.getParameters()).map(Parameter::getName).toArray(String[]::new);
         for (int i = 0; i < types.length; i++) {

@@ -121,10 +121,10 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         workflows.put(options.name(), added);
     }
 
-    /** Adds an activity with the signature of a method, or throws {@link IllegalArgumentException} with the remedy. */
-    public synchronized ActivityType add(String name, ActivityOptions options, Method method, ActivityType.Body body) {
+    /** Adds a method of a bean class as an activity, or throws {@link IllegalArgumentException} with the remedy. */
+    public synchronized ActivityType add(String name, ActivityOptions options, Class<?> bean, Method method, ActivityType.Body body) {
         checkName("activity", name, activities.keySet());
-        ActivityType added = new ActivityType(name, options, method, payloads, body);
+        ActivityType added = new ActivityType(name, options, bean, method, payloads, body);
         activities.put(name, added);
         return added;
     }
@@ -167,6 +167,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
                         add(
                                 name,
                                 options.apply(method.getName()),
+                                implementation.getClass(),
                                 method,
                                 values -> invoke(method, implementation, values)));
             }

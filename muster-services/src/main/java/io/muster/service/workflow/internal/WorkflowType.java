@@ -1,19 +1,17 @@
 package io.muster.service.workflow.internal;
 
+import java.util.Arrays;
+import io.muster.codec.TypeVariables;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A registered workflow: its options, its codecs and its code. This class is thread-safe. */
@@ -34,8 +32,8 @@ public final class WorkflowType {
     }
 
     WorkflowType(WorkflowCatalog catalog, Class<?> type, WorkflowOptions options, Instances instances) {
-        Type[] types = arguments(type, Map.of());
-        if (types.length == 0) {
+        Type[] types = new TypeVariables(type).resolve(WorkflowCode.class.getTypeParameters());
+        if (Arrays.equals(types, WorkflowCode.class.getTypeParameters())) {
             throw new IllegalArgumentException(type.getSimpleName()
                     + " does not name its input and result types. Implement WorkflowCode<I, O>, with Void for none");
         }
@@ -45,24 +43,6 @@ public final class WorkflowType {
         this.result = catalog.payloads().codec(types[1], "the result of " + type.getSimpleName() + ".run");
         this.instances = instances;
         this.type = type;
-    }
-
-    /** Returns the type arguments that a type gives to {@link WorkflowCode}, or none. */
-    private static Type[] arguments(Type type, Map<Type, Type> outer) {
-        Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
-        Type[] actual = type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
-        Map<Type, Type> bound = new HashMap<>();
-        for (int i = 0; i < actual.length; i++) {
-            actual[i] = outer.getOrDefault(actual[i], actual[i]);
-            bound.put(raw.getTypeParameters()[i], actual[i]);
-        }
-        return raw == WorkflowCode.class
-                ? actual
-                : Stream.concat(Stream.ofNullable(raw.getGenericSuperclass()), Stream.of(raw.getGenericInterfaces()))
-                        .map(parent -> arguments(parent, bound))
-                        .filter(found -> found.length > 0)
-                        .findFirst()
-                        .orElse(new Type[0]);
     }
 
     /** Returns the stored name. */

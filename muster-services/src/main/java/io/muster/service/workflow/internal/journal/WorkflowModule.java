@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import java.time.Duration;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceModule;

@@ -1,0 +1,220 @@
+package io.muster.cdi.extension.validation;
+
+import java.util.Comparator;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Visits the methods that the code of one workflow can reach. It does not enter JDK or Jakarta code.
+ *
+ * <p>A virtual call goes to each known receiver of its type. The receivers are the workflow, the beans in the fields
+ * that visited code reads, and the classes that visited code instantiates. An implementation that is injected
+ * elsewhere is therefore not visited.
+ */
+final class WorkflowWalk {
+    private static final int METHODS_MAX = 5_000;
+    private static final int GETFIELD = 180;
+
+    private final CodeWalk files = new CodeWalk();
+    private final InjectedBeans injected;
+    private final Inspector inspector;
+    private final Guide guide;
+    private final Set<Class<?>> beans = new LinkedHashSet<>();
+    private final Set<Class<?>> receivers = new LinkedHashSet<>();
+    private final Set<Field> fields = new LinkedHashSet<>();
+    private final Set<Field> holdingBeans = new HashSet<>();
+    private final List<Call> virtualCalls = new ArrayList<>();
+    private final Set<Method> seen = new HashSet<>();
+    private final Deque<Method> open = new ArrayDeque<>();
+
+    /**
+     * One call in visited code.
+     *
+     * @param in the calling method
+     * @param owner the declared type of the receiver
+     * @param use the reference to the called method
+     * @param onThis whether the receiver is the calling object, so that no interceptor runs
+     */
+    record Call(Method in, Class<?> owner, ClassFile.Use use, boolean onThis) {}
+
+    /** Inspects the code of a visited method. */
+    interface Inspector {
+        void inspect(Method method, MethodBody body, List<Call> calls);
+    }
+
+    /** Inspects one possible target of a call, and returns whether to visit it. */
+    interface Guide {
+        boolean follow(Call call, Class<?> receiver, Method target);
+    }
+
+    WorkflowWalk(InjectedBeans injected, Inspector inspector, Guide guide) {
+        this.injected = injected;
+        this.inspector = inspector;
+        this.guide = guide;
+    }
+
+    void from(Class<?> workflow, Method run) {
+        addBean(workflow);
+        enter(run);
+        while (!open.isEmpty() && seen.size() <= METHODS_MAX) {
+            try {
+                visit(open.remove());
+            } catch (IOException | LinkageError | TypeNotPresentException unreadable) {
+                // The checks at run time remain for a class that has no file or lacks an optional dependency.
+            }
+        }
+    }
+
+    private void enter(Method method) {
+        if ((method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
+                && !CodeWalk.isForeign(method.getDeclaringClass().getName())
+                && seen.add(method)) {
+            open.add(method);
+        }
+    }
+
+    private void visit(Method method) throws IOException {
+        Class<?> type = method.getDeclaringClass();
+        String signature = method.getName() + CodeWalk.descriptor(method);
+        ClassFile file = files.file(type);
+        MethodBody body = file.body(signature);
+        List<Field> read = fieldsRead(type, body);
+        for (Field field : read) {
+            if (fields.add(field)) {
+                List.copyOf(beans).forEach(bean -> inject(bean, field));
+            }
+        }
+        List<Call> calls = new ArrayList<>();
+        for (ClassFile.Use use : file.uses(signature)) {
+            Class<?> owner = load(use.owner(), type);
+            if (owner != null && use.name().equals("<init>")) {
+                instantiate(owner);
+            }
+            if (owner != null && use.isCall()) {
+                calls.add(new Call(method, owner, use, onThis(method, owner, read)));
+            }
+        }
+        inspector.inspect(method, body, calls);
+        for (Call call : calls) {
+            follow(call);
+        }
+    }
+
+    private void follow(Call call) {
+        Class<?> owner = call.owner();
+        if (!call.use().isVirtual() || receivers.stream().noneMatch(owner::isAssignableFrom)) {
+            // Without a known receiver, the declared type is the best guess.
+            dispatch(call, owner);
+        }
+        if (call.use().isVirtual() && owner != Object.class) {
+            virtualCalls.add(call);
+            receivers.forEach(receiver -> dispatch(call, receiver));
+        }
+    }
+
+    private static List<Field> fieldsRead(Class<?> type, MethodBody body) {
+        List<Field> read = new ArrayList<>();
+        for (MethodBody.Instruction instruction : body.instructions()) {
+            ClassFile.Use use = instruction.use();
+            if (instruction.opcode() == GETFIELD && use != null) {
+                superclasses(load(use.owner(), type))
+                        .flatMap(at -> Stream.of(at.getDeclaredFields()))
+                        .filter(field -> field.getName().equals(use.name()))
+                        .findFirst()
+                        .ifPresent(read::add);
+            }
+        }
+        return read;
+    }
+
+    /** A method with a parameter or an injected field of the receiver's type is taken to call through that. */
+    private boolean onThis(Method caller, Class<?> owner, List<Field> read) {
+        Class<?> type = caller.getDeclaringClass();
+        Class<?> outer = Modifier.isStatic(type.getModifiers()) ? null : type.getEnclosingClass();
+        boolean ownType = owner == type || owner == outer || (!owner.isInterface() && owner.isAssignableFrom(type));
+        return ownType
+                && !caller.isBridge()
+                && (caller.isSynthetic() || !List.of(caller.getParameterTypes()).contains(owner))
+                && read.stream()
+                        .filter(holdingBeans::contains)
+                        .noneMatch(field -> field.getGenericType().getTypeName().contains(owner.getName()));
+    }
+
+    private void inject(Class<?> bean, Field field) {
+        if (field.getDeclaringClass().isAssignableFrom(bean) && !field.getType().isPrimitive()) {
+            for (Class<?> found : injected.of(bean, field)) {
+                holdingBeans.add(field);
+                addBean(found);
+            }
+        }
+    }
+
+    private void addBean(Class<?> bean) {
+        if (beans.add(bean)) {
+            addReceiver(bean);
+            List.copyOf(fields).forEach(field -> inject(bean, field));
+        }
+    }
+
+    private void instantiate(Class<?> type) {
+        if (!CodeWalk.isForeign(type.getName())) {
+            addReceiver(type);
+        }
+        if (type.isAnonymousClass()) {
+            // Like a lambda, it may be called by code that the walk does not enter.
+            Stream.of(type.getDeclaredMethods()).sorted(Comparator.comparing(Method::toString)).forEach(this::enter);
+        }
+    }
+
+    private void addReceiver(Class<?> type) {
+        if (receivers.add(type)) {
+            virtualCalls.forEach(call -> dispatch(call, type));
+        }
+    }
+
+    private void dispatch(Call call, Class<?> receiver) {
+        if (call.owner().isAssignableFrom(receiver) && !CodeWalk.isForeign(receiver.getName())) {
+            Method target = find(receiver, call.use());
+            if (target != null && guide.follow(call, receiver, target)) {
+                enter(target);
+            }
+        }
+    }
+
+    private static @Nullable Method find(Class<?> receiver, ClassFile.Use call) {
+        try {
+            return Stream.concat(
+                            superclasses(receiver).flatMap(at -> Stream.of(at.getDeclaredMethods())),
+                            Stream.of(receiver.getMethods()))
+                    .filter(method -> method.getName().equals(call.name())
+                            && CodeWalk.descriptor(method).equals(call.descriptor()))
+                    .findFirst()
+                    .orElse(null);
+        } catch (LinkageError optionalDependency) {
+            return null;
+        }
+    }
+
+    private static Stream<Class<?>> superclasses(@Nullable Class<?> type) {
+        return type == null ? Stream.empty() : Stream.concat(Stream.of(type), superclasses(type.getSuperclass()));
+    }
+
+    private static @Nullable Class<?> load(String internalName, Class<?> from) {
+        try {
+            return Class.forName(internalName.replace('/', '.'), false, from.getClassLoader());
+        } catch (ClassNotFoundException | LinkageError optionalDependency) {
+            return null;
+        }
+    }
+}
