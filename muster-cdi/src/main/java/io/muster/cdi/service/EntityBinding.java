@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
@@ -23,7 +24,6 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,11 +43,10 @@ final class EntityBinding implements ServiceBinding {
 
     private record Found(Class<?> bean, EntityType<?> type, EntityModel model) {}
 
-    /** Returns the {@code T} of {@code Entities<T>}, or null if it is not a class. */
+    /** Returns the class of the {@code T} of {@code Entities<T>}, or null if it is a variable or a wildcard. */
     static @Nullable Class<?> apiOf(Type type) {
-        return type instanceof ParameterizedType generic && generic.getActualTypeArguments()[0] instanceof Class<?> api
-                ? api
-                : null;
+        Type api = type instanceof ParameterizedType generic ? generic.getActualTypeArguments()[0] : null;
+        return api instanceof Class<?> || api instanceof ParameterizedType ? TypeVariables.erasure(api) : null;
     }
 
     @Override
@@ -149,6 +148,7 @@ final class EntityBinding implements ServiceBinding {
                 .mailbox(entity.mailbox())
                 .concurrency(entity.concurrency())
                 .maxDeliveries(entity.maxDeliveries())
+                .classes(Stream.concat(Stream.of(bean), Stream.of(entity.groups())).toArray(Class<?>[]::new))
                 .container(objects);
         for (Class<?> group : entity.groups()) {
             builder.group(self -> objects.create(group), apis(group).toArray(Class<?>[]::new));
@@ -161,7 +161,7 @@ final class EntityBinding implements ServiceBinding {
             if (declared.getDeclaringClass().isAssignableFrom(member)) {
                 Method implemented = Inspection.methods(member).stream()
                         .filter(method -> method.getName().equals(declared.getName())
-                                && Arrays.equals(method.getParameterTypes(), declared.getParameterTypes()))
+                                && Inspection.parameters(member, method).equals(Inspection.parameters(member, declared)))
                         .findFirst()
                         .orElse(declared);
                 SqlBinding.check(member, implemented, 1649, inspection);

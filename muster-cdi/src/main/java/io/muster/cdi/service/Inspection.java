@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
@@ -77,6 +78,13 @@ public final class Inspection {
             }
         }
         return List.copyOf(methods.values());
+    }
+
+    /** Returns the parameter classes of a method, with the type arguments that a bean gives to its supertypes. */
+    static List<Class<?>> parameters(Class<?> bean, Method method) {
+        return Arrays.stream(new TypeVariables(bean).resolve(method.getGenericParameterTypes()))
+                .<Class<?>>map(TypeVariables::erasure)
+                .toList();
     }
 
     /** A library's bean may name classes that are absent; it then uses no service. */

@@ -2,7 +2,6 @@ package io.muster.cdi.service;
 
 import jakarta.enterprise.inject.Any;
 import java.util.Comparator;
-import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
@@ -104,13 +103,7 @@ final class WorkflowBinding implements ServiceBinding {
 
     /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
     private static boolean sameSignature(Class<?> bean, Method one, Method other) {
-        return one.getName().equals(other.getName()) && parameters(bean, one).equals(parameters(bean, other));
-    }
-
-    private static List<Class<?>> parameters(Class<?> bean, Method method) {
-        return Stream.of(new TypeVariables(bean).resolve(method.getGenericParameterTypes()))
-                .<Class<?>>map(TypeVariables::erasure)
-                .toList();
+        return one.getName().equals(other.getName()) && Inspection.parameters(bean, one).equals(Inspection.parameters(bean, other));
     }
 
     private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {

@@ -130,6 +130,11 @@ public final class EntityType<T> {
         return settings.container;
     }
 
+    /** {@return the classes that give the type arguments of generic interfaces} */
+    public List<Class<?>> classes() {
+        return settings.classes;
+    }
+
     /**
      * Builds an {@link EntityType}. A value out of range throws {@link IllegalArgumentException}.
      *
@@ -139,6 +144,7 @@ public final class EntityType<T> {
         private final String name;
         private final Class<T> api;
         private final List<Component> components = new ArrayList<>();
+        private List<Class<?>> classes = List.of();
         private String shardGroup = "default";
         private Duration maxIdle = Duration.ofSeconds(60);
         private int mailbox = 100;
@@ -232,6 +238,18 @@ public final class EntityType<T> {
             return this;
         }
 
+        /**
+         * Names the classes of the entity's objects. A generic interface needs this, unless a subinterface names its
+         * type arguments.
+         *
+         * @param implementations the classes that implement the entity's interfaces
+         * @return this builder
+         */
+        public Builder<T> classes(Class<?>... implementations) {
+            classes = List.of(implementations);
+            return this;
+        }
+
         private static int checked(String what, int value) {
             if (value < 1 || value > LIMIT_MAX) {
                 throw new IllegalArgumentException(what + " = " + value + ": use 1 to " + LIMIT_MAX);
@@ -248,6 +266,7 @@ public final class EntityType<T> {
                     .concurrency(concurrency)
                     .maxDeliveries(maxDeliveries)
                     .container(container);
+            copy.classes = classes;
             copy.components.addAll(components);
             return new EntityType<>(copy);
         }

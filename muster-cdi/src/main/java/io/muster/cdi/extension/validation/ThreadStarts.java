@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -72,7 +73,7 @@ final class ThreadStarts {
 
     /** Returns whether the container runs a method on another thread, as EJB, Concurrency and Fault Tolerance can. */
     static boolean isAsynchronous(Class<?> bean, Method method) {
-        return Stream.of(method, method.getDeclaringClass(), bean)
+        return !Modifier.isStatic(method.getModifiers()) && Stream.of(method, method.getDeclaringClass(), bean)
                 .flatMap(element -> Stream.of(element.getAnnotations()))
                 .map(annotation -> annotation.annotationType().getSimpleName())
                 .anyMatch(name -> name.equals("Asynchronous") || name.equals("AsynchronousNonBlocking"));

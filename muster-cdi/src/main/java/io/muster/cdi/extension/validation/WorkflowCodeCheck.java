@@ -61,7 +61,7 @@ public final class WorkflowCodeCheck {
     }
 
     /** An annotation on the declared type, or on its method, covers all implementations. */
-    private static boolean reviewed(Class<?> declared, Class<?> receiver, Method target) {
+    private static boolean reviewed(Class<?> declared, Class<?> receiver, Executable target) {
         return reviewed(target)
                 || Stream.of(declared, receiver).anyMatch(type -> type.isAnnotationPresent(DeterminismReviewed.class))
                 || Stream.of(declared.getMethods())
@@ -70,7 +70,7 @@ public final class WorkflowCodeCheck {
                         .anyMatch(WorkflowCodeCheck::reviewed);
     }
 
-    private boolean follow(WorkflowWalk.Call call, Class<?> type, Method target) {
+    private boolean follow(WorkflowWalk.Call call, Class<?> type, Executable target) {
         String name = CallChain.simpleName(type) + "." + target.getName();
         if (target.isAnnotationPresent(Activity.class)) {
             if (call.onThis()) {
@@ -90,25 +90,25 @@ public final class WorkflowCodeCheck {
         if (reviewed(call.owner(), type, target)) {
             return false;
         }
-        if (!call.onThis() && own(call.in()) && ThreadStarts.isAsynchronous(type, target)) {
+        if (target instanceof Method method && !call.onThis() && own(call.in()) && ThreadStarts.isAsynchronous(type, method)) {
             findings.add("calls the asynchronous method " + name + place(call.in()) + NO_THREADS);
         }
         return true;
     }
 
     /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
-    private boolean own(Method method) {
+    private boolean own(Executable method) {
         return Objects.equals(
                 method.getDeclaringClass().getProtectionDomain().getCodeSource(),
                 workflow.getProtectionDomain().getCodeSource());
     }
 
-    private static String place(Method method) {
+    private static String place(Executable method) {
         return " in " + CallChain.simpleName(method.getDeclaringClass()) + "."
-                + method.getName().replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1") + ". ";
+                + (method instanceof Method ? method.getName() : "<init>").replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1") + ". ";
     }
 
-    private void inspect(Method method, MethodBody body, List<WorkflowWalk.Call> calls) {
+    private void inspect(Executable method, MethodBody body, List<WorkflowWalk.Call> calls) {
         if (!own(method)) {
             return;
         }

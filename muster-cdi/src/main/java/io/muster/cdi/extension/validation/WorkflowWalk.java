@@ -1,5 +1,7 @@
 package io.muster.cdi.extension.validation;
 
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Executable;
 import java.util.Comparator;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -35,8 +37,8 @@ final class WorkflowWalk {
     private final Set<Field> fields = new LinkedHashSet<>();
     private final Set<Field> holdingBeans = new HashSet<>();
     private final List<Call> virtualCalls = new ArrayList<>();
-    private final Set<Method> seen = new HashSet<>();
-    private final Deque<Method> open = new ArrayDeque<>();
+    private final Set<Executable> seen = new HashSet<>();
+    private final Deque<Executable> open = new ArrayDeque<>();
 
     /**
      * One call in visited code.
@@ -46,16 +48,16 @@ final class WorkflowWalk {
      * @param use the reference to the called method
      * @param onThis whether the receiver is the calling object, so that no interceptor runs
      */
-    record Call(Method in, Class<?> owner, ClassFile.Use use, boolean onThis) {}
+    record Call(Executable in, Class<?> owner, ClassFile.Use use, boolean onThis) {}
 
     /** Inspects the code of a visited method. */
     interface Inspector {
-        void inspect(Method method, MethodBody body, List<Call> calls);
+        void inspect(Executable method, MethodBody body, List<Call> calls);
     }
 
     /** Inspects one possible target of a call, and returns whether to visit it. */
     interface Guide {
-        boolean follow(Call call, Class<?> receiver, Method target);
+        boolean follow(Call call, Class<?> receiver, Executable target);
     }
 
     WorkflowWalk(InjectedBeans injected, Inspector inspector, Guide guide) {
@@ -76,7 +78,7 @@ final class WorkflowWalk {
         }
     }
 
-    private void enter(Method method) {
+    private void enter(Executable method) {
         if ((method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
                 && !CodeWalk.isForeign(method.getDeclaringClass().getName())
                 && seen.add(method)) {
@@ -84,9 +86,9 @@ final class WorkflowWalk {
         }
     }
 
-    private void visit(Method method) throws IOException {
+    private void visit(Executable method) throws IOException {
         Class<?> type = method.getDeclaringClass();
-        String signature = method.getName() + CodeWalk.descriptor(method);
+        String signature = signature(method);
         ClassFile file = files.file(type);
         MethodBody body = file.body(signature);
         List<Field> read = fieldsRead(type, body);
@@ -98,7 +100,8 @@ final class WorkflowWalk {
         List<Call> calls = new ArrayList<>();
         for (ClassFile.Use use : file.uses(signature)) {
             Class<?> owner = load(use.owner(), type);
-            if (owner != null && use.name().equals("<init>")) {
+            boolean constructorReference = use.opcode() == ClassFile.INVOKEDYNAMIC && use.name().equals("<init>");
+            if (owner != null && (use.opcode() == ClassFile.NEW || constructorReference)) {
                 instantiate(owner);
             }
             if (owner != null && use.isCall()) {
@@ -113,11 +116,12 @@ final class WorkflowWalk {
 
     private void follow(Call call) {
         Class<?> owner = call.owner();
-        if (!call.use().isVirtual() || receivers.stream().noneMatch(owner::isAssignableFrom)) {
+        boolean virtual = call.use().isVirtual() && !call.use().name().equals("<init>");
+        if (!virtual || receivers.stream().noneMatch(owner::isAssignableFrom)) {
             // Without a known receiver, the declared type is the best guess.
             dispatch(call, owner);
         }
-        if (call.use().isVirtual() && owner != Object.class) {
+        if (virtual && owner != Object.class) {
             virtualCalls.add(call);
             receivers.forEach(receiver -> dispatch(call, receiver));
         }
@@ -139,12 +143,12 @@ final class WorkflowWalk {
     }
 
     /** A method with a parameter or an injected field of the receiver's type is taken to call through that. */
-    private boolean onThis(Method caller, Class<?> owner, List<Field> read) {
+    private boolean onThis(Executable caller, Class<?> owner, List<Field> read) {
         Class<?> type = caller.getDeclaringClass();
         Class<?> outer = Modifier.isStatic(type.getModifiers()) ? null : type.getEnclosingClass();
         boolean ownType = owner == type || owner == outer || (!owner.isInterface() && owner.isAssignableFrom(type));
         return ownType
-                && !caller.isBridge()
+                && !(caller instanceof Method method && method.isBridge())
                 && (caller.isSynthetic() || !List.of(caller.getParameterTypes()).contains(owner))
                 && read.stream()
                         .filter(holdingBeans::contains)
@@ -185,22 +189,28 @@ final class WorkflowWalk {
 
     private void dispatch(Call call, Class<?> receiver) {
         if (call.owner().isAssignableFrom(receiver) && !CodeWalk.isForeign(receiver.getName())) {
-            Method target = find(receiver, call.use());
+            Executable target = find(receiver, call.use());
             if (target != null && guide.follow(call, receiver, target)) {
                 enter(target);
             }
         }
     }
 
-    private static @Nullable Method find(Class<?> receiver, ClassFile.Use call) {
+    private static String signature(Executable code) {
+        return code instanceof Method method
+                ? method.getName() + CodeWalk.descriptor(method)
+                : "<init>" + MethodType.methodType(void.class, code.getParameterTypes()).descriptorString();
+    }
+
+    private static @Nullable Executable find(Class<?> receiver, ClassFile.Use call) {
         try {
-            return Stream.concat(
-                            superclasses(receiver).flatMap(at -> Stream.of(at.getDeclaredMethods())),
-                            Stream.of(receiver.getMethods()))
-                    .filter(method -> method.getName().equals(call.name())
-                            && CodeWalk.descriptor(method).equals(call.descriptor()))
-                    .findFirst()
-                    .orElse(null);
+            Stream<Executable> candidates = call.name().equals("<init>")
+                    ? Stream.of(receiver.getDeclaredConstructors())
+                    : Stream.<Executable>concat(
+                                    superclasses(receiver).flatMap(at -> Stream.of(at.getDeclaredMethods())),
+                                    Stream.of(receiver.getMethods()))
+                            .filter(method -> method.getName().equals(call.name()));
+            return candidates.filter(code -> signature(code).equals(call.method())).findFirst().orElse(null);
         } catch (LinkageError optionalDependency) {
             return null;
         }

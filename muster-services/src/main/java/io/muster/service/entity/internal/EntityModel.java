@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal;
 
+import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.codec.Codecs;
 import io.muster.codec.NotEncodableException;
@@ -45,8 +46,10 @@ public final class EntityModel {
                             "cannot be called as an entity. Use an interface that has @Rpc methods and is not sealed");
                     continue;
                 }
+                TypeVariables variables = new TypeVariables(
+                        type.classes().stream().filter(api::isAssignableFrom).findFirst().orElse(api));
                 for (Method method : methods(api)) {
-                    add(method, component, codecs, problems);
+                    add(method, variables, component, codecs, problems);
                 }
             }
         }
@@ -65,7 +68,7 @@ public final class EntityModel {
                 .toList();
     }
 
-    private void add(Method method, int component, Codecs codecs, Problems problems) {
+    private void add(Method method, TypeVariables variables, int component, Codecs codecs, Problems problems) {
         String where = method.getDeclaringClass().getSimpleName() + "." + method.getName();
         Rpc rpc = method.getAnnotation(Rpc.class);
         if (rpc == null) {
@@ -103,8 +106,8 @@ public final class EntityModel {
                     method,
                     rpc,
                     component,
-                    codecs.arguments(method.getGenericParameterTypes(), names, where),
-                    result == void.class ? null : codecs.of(result, where + ": result"),
+                    codecs.arguments(variables.resolve(method.getGenericParameterTypes()), names, where),
+                    result == void.class ? null : codecs.of(variables.resolve(result), where + ": result"),
                     codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where));
             method.setAccessible(true);
             byName.put(name, checked);

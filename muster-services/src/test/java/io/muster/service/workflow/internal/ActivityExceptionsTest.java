@@ -37,7 +37,7 @@ class ActivityExceptionsTest {
     }
 
     private final ActivityExceptions exceptions =
-            new ActivityExceptions(new Payloads(), Activity.class.getMethods()[0]);
+            new ActivityExceptions(new Payloads(), Activity.class, Activity.class.getMethods()[0]);
 
     static Stream<Exception> thrown() {
         return Stream.of(

@@ -64,9 +64,14 @@ public final class WorkflowModule implements ServiceModule {
         return catalog;
     }
 
+    /** An external engine gives its activities the grace period; those of the built-in engine end with the shards. */
+    @Override
+    public void drain(Duration grace) {
+        engine().stop();
+    }
+
     @Override
     public void stop() {
-        engine().stop();
         catalog.monitor().stop();
     }
 }

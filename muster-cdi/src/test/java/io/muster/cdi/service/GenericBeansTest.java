@@ -1,0 +1,147 @@
+package io.muster.cdi.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.Activity;
+import io.muster.cdi.Container;
+import io.muster.cdi.Workflow;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Write;
+import io.muster.cdi.Read;
+import io.muster.codec.NotEncodableException;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.Rpc;
+import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.HistoryEntry;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+class GenericBeansTest {
+    record Item(String name) {}
+
+    interface Echo<T> {
+        @Activity
+        default T echo(T value) {
+            return value;
+        }
+    }
+
+    abstract static class Shelf<T> {
+        @Activity
+        public T first(List<? extends T> values) {
+            return values.getFirst();
+        }
+
+        @Activity
+        public abstract T label(T value);
+    }
+
+    @ApplicationScoped
+    static class Items extends Shelf<Item> implements Echo<Item> {
+        @Override
+        @Activity
+        public Item label(Item value) {
+            return new Item(value.name() + "*");
+        }
+    }
+
+    @ApplicationScoped
+    static class Forgetful extends Shelf<Item> {
+        @Override
+        public Item label(Item value) {
+            return value;
+        }
+    }
+
+    abstract static class Picking<T> implements WorkflowCode<List<T>, T> {}
+
+    @Workflow
+    static class Pick extends Picking<Item> {
+        @Inject
+        Items items;
+
+        @Override
+        public Item run(List<Item> all, WorkflowContext wf) {
+            Shelf<Item> shelf = items;
+            return items.echo(shelf.label(items.first(all)));
+        }
+    }
+
+    interface Box<T> {
+        @Rpc(persisted = true)
+        List<T> wrap(T value);
+    }
+
+    @ClusterEntity
+    static class ItemBox implements Box<Item> {
+        @Override
+        public List<Item> wrap(Item value) {
+            return List.of(value);
+        }
+    }
+
+    @ApplicationScoped
+    static class Packing {
+        @Inject
+        Entities<Box<Item>> boxes;
+
+        List<Item> pack(Item item) {
+            return boxes.get("b").wrap(item);
+        }
+    }
+
+    @Replicated
+    public static class Auction {
+        private final NavigableSet<Integer> bids = new TreeSet<>(Comparator.reverseOrder());
+
+        @Write
+        public NavigableSet<Integer> bid(int low, int high) {
+            bids.addAll(List.of(low, high));
+            return bids;
+        }
+
+        @Read
+        public NavigableSet<Integer> bids() {
+            return bids;
+        }
+    }
+
+    @Test
+    void typeVariablesAreResolvedAgainstTheBeanClass() throws Exception {
+        try (Container container = Container.with(Map.of("muster.shards", "1"), Items.class, Pick.class, ItemBox.class, Packing.class)) {
+            var run = container.get(Workflows.class).start(Pick.class, "k", List.of(new Item("a")));
+            assertEquals(new Item("a*"), run.join(Duration.ofSeconds(30)));
+            assertEquals(
+                    List.of("Items.first", "Items.label", "Items.echo"),
+                    run.history().stream().filter(entry -> entry.kind() == HistoryEntry.Kind.ACTIVITY).map(HistoryEntry::name).toList());
+            assertEquals(List.of(new Item("b")), container.get(Packing.class).pack(new Item("b")));
+        }
+    }
+
+    @Test
+    void anOverrideOfAGenericActivityMustRepeatTheAnnotation() {
+        String message = assertThrows(RuntimeException.class, () -> Container.of(Forgetful.class)).getMessage();
+        assertTrue(message.contains("1673 Forgetful.label: overrides an @Activity"), message);
+    }
+
+    @Test
+    void aReadKeepsReverseOrderAndTheCallerOfAWriteIsToldOfItsLoss() {
+        try (Container container = Container.of(Auction.class)) {
+            Auction auction = container.get(Auction.class);
+            assertThrows(NotEncodableException.class, () -> auction.bid(10, 30));
+            assertEquals(30, auction.bids().first());
+        }
+    }
+}
