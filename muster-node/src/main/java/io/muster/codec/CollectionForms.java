@@ -1,9 +1,5 @@
 package io.muster.codec;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.SortedSet;
-import java.util.SortedMap;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
@@ -13,6 +9,10 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +88,8 @@ final class CollectionForms {
     private CollectionForms() {}
 
     /** Opens a collection of which the reader would make another one. */
-    static void begin(Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+    static void begin(
+            Packer out, Collection<Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
         if (form != null) {
             out.map(1);
@@ -98,7 +99,8 @@ final class CollectionForms {
     }
 
     /** Opens a map of which the reader would make another one. */
-    static void begin(Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
+    static void begin(
+            Packer out, Map<Object, Object> value, @Nullable Object made, Class<?> declared, Containers.Kind<?> kind) {
         String form = out.exact() ? other(value, made, kind) : outsideState(out, value, made, declared, kind);
         if (form != null) {
             out.tuple(2);
@@ -114,7 +116,11 @@ final class CollectionForms {
                 || !SortOrders.lost(value, made, declared, kind)) {
             return null;
         }
-        Class<?> type = kind.sorted() ? kind.type() : value instanceof SortedMap<?, ?> ? TreeMap.class : value instanceof SortedSet<?> ? TreeSet.class : value.getClass();
+        Class<?> type = kind.sorted()
+                ? kind.type()
+                : value instanceof SortedMap<?, ?>
+                        ? TreeMap.class
+                        : value instanceof SortedSet<?> ? TreeSet.class : value.getClass();
         Order order = Order.of(value);
         if (out.sortOrders() == SortOrders.Policy.KEEP
                 && order != Order.OWN

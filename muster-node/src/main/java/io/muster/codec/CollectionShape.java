@@ -1,10 +1,10 @@
 package io.muster.codec;
 
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a collection as an array of its elements. */

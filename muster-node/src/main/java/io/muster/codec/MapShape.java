@@ -1,9 +1,9 @@
 package io.muster.codec;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.muster.LargeMap;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -58,7 +58,7 @@ final class SortOrders {
         if (sorts(made) || kind.sorted()) {
             Comparator<?> other = comparator(made);
             // Each run of a constructor creates another instance of a composed comparator.
-            return own == null || other == null ? own != null || other != null : own.getClass() != other.getClass();
+            return own == null ? other != null : (other == null || own.getClass() != other.getClass());
         }
         if (isHeap(value)) {
             // A heap does not iterate in the order in which it is polled.

@@ -105,7 +105,8 @@ public final class TypeCodec<T> {
             throw new NotEncodableException(
                     where,
                     "a sorted collection has lost its order, because its comparator is not stored",
-                    "The write has been applied. Return a List, LinkedHashSet or LinkedHashMap, or use the natural order");
+                    "The write has been applied. Return a List, LinkedHashSet or LinkedHashMap, or use the natural"
+                            + " order");
         }
         return value;
     }

@@ -1,16 +1,16 @@
 package io.muster.codec;
 
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.lang.reflect.WildcardType;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,8 @@ public final class TypeVariables {
         return switch (type) {
             case Class<?> plain -> plain;
             case ParameterizedType generic -> erasure(generic.getRawType());
-            case GenericArrayType array -> erasure(array.getGenericComponentType()).arrayType();
+            case GenericArrayType array ->
+                erasure(array.getGenericComponentType()).arrayType();
             case TypeVariable<?> variable -> erasure(variable.getBounds()[0]);
             case WildcardType wildcard -> erasure(wildcard.getUpperBounds()[0]);
             default -> Object.class;
@@ -143,7 +144,9 @@ public final class TypeVariables {
 
         @Override
         public String toString() {
-            return Arrays.stream(arguments).map(Type::getTypeName).collect(Collectors.joining(", ", raw.getTypeName() + "<", ">"));
+            return Arrays.stream(arguments)
+                    .map(Type::getTypeName)
+                    .collect(Collectors.joining(", ", raw.getTypeName() + "<", ">"));
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -50,7 +51,7 @@ class SortOrdersTest {
         return empty;
     }
 
-    private static TreeMap<String, String> letters(Comparator<String> order) {
+    private static NavigableMap<String, String> letters(Comparator<String> order) {
         TreeMap<String, String> map = new TreeMap<>(order);
         map.putAll(Map.of("A", "1", "B", "2"));
         return map;
@@ -58,13 +59,16 @@ class SortOrdersTest {
 
     private static void assertRefused(Object value, String expected) {
         TypeCodec<Object> codec = new Codecs(List.of()).of(value.getClass(), "value");
-        String message = assertThrows(NotEncodableException.class, () -> codec.encode(value)).getMessage();
+        String message = assertThrows(NotEncodableException.class, () -> codec.encode(value))
+                .getMessage();
         assertTrue(message.contains(expected), message);
     }
 
     @Test
     void aComparatorThatWouldBeLostIsRefusedByName() {
-        assertRefused(new Bids(filled(new TreeSet<>(Comparator.reverseOrder()))), "Bids.values: a TreeSet with the comparator Comparator.reverseOrder()");
+        assertRefused(
+                new Bids(filled(new TreeSet<>(Comparator.reverseOrder()))),
+                "Bids.values: a TreeSet with the comparator Comparator.reverseOrder()");
         assertRefused(new Bids(filled(new TreeSet<Integer>()).descendingSet()), "reverseOrder");
         assertRefused(new Ranks(Collections.unmodifiableSortedMap(letters(Comparator.reverseOrder()))), "reverseOrder");
         assertRefused(new Headers(letters(String.CASE_INSENSITIVE_ORDER)), "String.CASE_INSENSITIVE_ORDER");
@@ -87,7 +91,9 @@ class SortOrdersTest {
         assertEquals(10, bids.decode(bids.encode(natural)).values().first());
         TypeCodec<Plain> plain = codec(Plain.class);
         Plain reversed = new Plain(filled(new TreeSet<>(Comparator.reverseOrder())));
-        assertEquals(List.of(30, 20, 10), List.copyOf(plain.decode(plain.encode(reversed)).values()));
+        assertEquals(
+                List.of(30, 20, 10),
+                List.copyOf(plain.decode(plain.encode(reversed)).values()));
     }
 
     @Test
@@ -102,8 +108,18 @@ class SortOrdersTest {
 
     @Test
     void aLocalCopyKeepsReverseAndCaseInsensitiveOrder() {
-        assertEquals("B", codec(Ranks.class).copy(new Ranks(letters(null).descendingMap())).values().firstKey());
-        assertEquals("1", codec(Headers.class).copy(new Headers(letters(String.CASE_INSENSITIVE_ORDER))).values().get("a"));
+        assertEquals(
+                "B",
+                codec(Ranks.class)
+                        .copy(new Ranks(letters(null).descendingMap()))
+                        .values()
+                        .firstKey());
+        assertEquals(
+                "1",
+                codec(Headers.class)
+                        .copy(new Headers(letters(String.CASE_INSENSITIVE_ORDER)))
+                        .values()
+                        .get("a"));
         Ranks own = new Ranks(letters(Comparator.comparing(String::hashCode)));
         assertThrows(NotEncodableException.class, () -> codec(Ranks.class).copy(own));
     }

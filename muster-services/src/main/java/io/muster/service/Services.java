@@ -1,11 +1,9 @@
 package io.muster.service;
 
-import java.util.concurrent.CompletableFuture;
-import io.muster.service.internal.Waits;
-import io.muster.Host;
-import io.muster.ConfigKeys;
 import io.muster.Backup;
 import io.muster.ClusterStatus;
+import io.muster.ConfigKeys;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
@@ -16,6 +14,7 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ClusterSchedules;
@@ -42,6 +41,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -299,7 +299,7 @@ public final class Services implements AutoCloseable {
      * scheduled runs and consumers. Work that outlasts {@code muster.shutdown.grace} is interrupted.
      *
      * <p>Call this method before closing what that work uses, such as a connection pool. This node can still call all
-     * services until {@link #close}, but only other nodes run the resulting work. Further calls only wait for the first.
+     * services until {@link #close}, but only other nodes run that work. Further calls wait for the first.
      */
     public void drain() {
         MusterNode known = node;

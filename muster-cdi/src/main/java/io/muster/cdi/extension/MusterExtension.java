@@ -1,6 +1,5 @@
 package io.muster.cdi.extension;
 
-import jakarta.enterprise.event.Shutdown;
 import io.muster.MusterNode;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
@@ -20,6 +19,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.inject.Stereotype;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;

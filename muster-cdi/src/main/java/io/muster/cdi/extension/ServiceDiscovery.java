@@ -1,6 +1,5 @@
 package io.muster.cdi.extension;
 
-import jakarta.enterprise.inject.spi.BeanContainer;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.WorkflowCodeCheck;
@@ -12,6 +11,7 @@ import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
 import java.util.Optional;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.muster.cdi.service;
 
-import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.Codecs;
+import io.muster.codec.TypeVariables;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
@@ -148,7 +148,8 @@ final class EntityBinding implements ServiceBinding {
                 .mailbox(entity.mailbox())
                 .concurrency(entity.concurrency())
                 .maxDeliveries(entity.maxDeliveries())
-                .classes(Stream.concat(Stream.of(bean), Stream.of(entity.groups())).toArray(Class<?>[]::new))
+                .classes(Stream.concat(Stream.of(bean), Stream.of(entity.groups()))
+                        .toArray(Class<?>[]::new))
                 .container(objects);
         for (Class<?> group : entity.groups()) {
             builder.group(self -> objects.create(group), apis(group).toArray(Class<?>[]::new));
@@ -161,7 +162,8 @@ final class EntityBinding implements ServiceBinding {
             if (declared.getDeclaringClass().isAssignableFrom(member)) {
                 Method implemented = Inspection.methods(member).stream()
                         .filter(method -> method.getName().equals(declared.getName())
-                                && Inspection.parameters(member, method).equals(Inspection.parameters(member, declared)))
+                                && Inspection.parameters(member, method)
+                                        .equals(Inspection.parameters(member, declared)))
                         .findFirst()
                         .orElse(declared);
                 SqlBinding.check(member, implemented, 1649, inspection);

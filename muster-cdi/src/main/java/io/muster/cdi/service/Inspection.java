@@ -1,8 +1,8 @@
 package io.muster.cdi.service;
 
-import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codec.TypeVariables;
 import io.muster.service.Service;
 import java.lang.reflect.Method;
 import java.util.Arrays;

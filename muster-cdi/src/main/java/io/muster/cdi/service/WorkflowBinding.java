@@ -1,7 +1,5 @@
 package io.muster.cdi.service;
 
-import jakarta.enterprise.inject.Any;
-import java.util.Comparator;
 import io.muster.MusterConfig;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
@@ -21,6 +19,7 @@ import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.event.Event;
+import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.inject.Scope;
 import java.lang.System.Logger.Level;
@@ -29,6 +28,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,8 @@ final class WorkflowBinding implements ServiceBinding {
 
     /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
     private static boolean sameSignature(Class<?> bean, Method one, Method other) {
-        return one.getName().equals(other.getName()) && Inspection.parameters(bean, one).equals(Inspection.parameters(bean, other));
+        return one.getName().equals(other.getName())
+                && Inspection.parameters(bean, one).equals(Inspection.parameters(bean, other));
     }
 
     private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {

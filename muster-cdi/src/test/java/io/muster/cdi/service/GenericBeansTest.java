@@ -5,28 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Activity;
-import io.muster.cdi.Container;
-import io.muster.cdi.Workflow;
-import io.muster.service.workflow.WorkflowCode;
-import io.muster.service.workflow.WorkflowContext;
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import io.muster.cdi.ClusterEntity;
-import io.muster.cdi.Replicated;
-import io.muster.cdi.Write;
+import io.muster.cdi.Container;
 import io.muster.cdi.Read;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Workflow;
+import io.muster.cdi.Write;
 import io.muster.codec.NotEncodableException;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.Rpc;
-import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.Workflows;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 class GenericBeansTest {
     record Item(String name) {}
@@ -120,19 +120,24 @@ class GenericBeansTest {
 
     @Test
     void typeVariablesAreResolvedAgainstTheBeanClass() throws Exception {
-        try (Container container = Container.with(Map.of("muster.shards", "1"), Items.class, Pick.class, ItemBox.class, Packing.class)) {
+        try (Container container =
+                Container.with(Map.of("muster.shards", "1"), Items.class, Pick.class, ItemBox.class, Packing.class)) {
             var run = container.get(Workflows.class).start(Pick.class, "k", List.of(new Item("a")));
             assertEquals(new Item("a*"), run.join(Duration.ofSeconds(30)));
             assertEquals(
                     List.of("Items.first", "Items.label", "Items.echo"),
-                    run.history().stream().filter(entry -> entry.kind() == HistoryEntry.Kind.ACTIVITY).map(HistoryEntry::name).toList());
+                    run.history().stream()
+                            .filter(entry -> entry.kind() == HistoryEntry.Kind.ACTIVITY)
+                            .map(HistoryEntry::name)
+                            .toList());
             assertEquals(List.of(new Item("b")), container.get(Packing.class).pack(new Item("b")));
         }
     }
 
     @Test
     void anOverrideOfAGenericActivityMustRepeatTheAnnotation() {
-        String message = assertThrows(RuntimeException.class, () -> Container.of(Forgetful.class)).getMessage();
+        String message = assertThrows(RuntimeException.class, () -> Container.of(Forgetful.class))
+                .getMessage();
         assertTrue(message.contains("1673 Forgetful.label: overrides an @Activity"), message);
     }
 

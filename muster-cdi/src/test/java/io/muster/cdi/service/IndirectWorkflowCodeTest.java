@@ -10,19 +10,19 @@ import io.muster.cdi.Container;
 import io.muster.cdi.Workflow;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+import io.muster.service.workflow.Workflows;
 import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Instance;
-import jakarta.enterprise.event.Event;
+import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -32,7 +32,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.StreamSupport;
-import io.muster.service.workflow.Workflows;
+import org.junit.jupiter.api.Test;
 
 class IndirectWorkflowCodeTest {
     interface Mailer {
@@ -184,20 +184,42 @@ class IndirectWorkflowCodeTest {
             Arrays.parallelSetAll(new int[1], index -> index);
             background.later();
             new Poller();
-            return StreamSupport.stream(List.of(text).spliterator(), true).toList().getFirst();
+            return StreamSupport.stream(List.of(text).spliterator(), true)
+                    .toList()
+                    .getFirst();
         }
     }
 
     @Test
     void forwardingBeansDeployBesideImplementationsThatAreNotUsedThere() throws Exception {
-        try (Container container = Container.with(Map.of("muster.shards", "1"), Correct.class, Post.class, Forwarding.class, SelfCalling.class, Replaced.class, Replacement.class)) {
-            assertEquals("sent hi!", container.get(Workflows.class).execute(Correct.class, "k", "hi", Duration.ofSeconds(30)));
+        try (Container container = Container.with(
+                Map.of("muster.shards", "1"),
+                Correct.class,
+                Post.class,
+                Forwarding.class,
+                SelfCalling.class,
+                Replaced.class,
+                Replacement.class)) {
+            assertEquals(
+                    "sent hi!",
+                    container.get(Workflows.class).execute(Correct.class, "k", "hi", Duration.ofSeconds(30)));
         }
     }
 
     @Test
     void mistakesBehindInterfacesAndAllKindsOfThreadsAreRefused() {
-        String message = assertThrows(RuntimeException.class, () -> Container.of(ByConstructor.class, ByLookup.class, Threads.class, Background.class, Post.class, Forwarding.class, SelfCalling.class, Replaced.class)).getMessage();
+        String message = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.of(
+                                ByConstructor.class,
+                                ByLookup.class,
+                                Threads.class,
+                                Background.class,
+                                Post.class,
+                                Forwarding.class,
+                                SelfCalling.class,
+                                Replaced.class))
+                .getMessage();
         for (String expected : List.of(
                 "ByConstructor.run: reaches a call of SelfCalling.transmit from its own class",
                 "ByLookup.run: calls CompletableFuture.supplyAsync in Replaced.apply",

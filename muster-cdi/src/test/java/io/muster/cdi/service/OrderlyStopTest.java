@@ -3,38 +3,38 @@ package io.muster.cdi.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.service.schedule.SingletonTask;
 import io.muster.cdi.Activity;
-import io.muster.cdi.Container;
-import io.muster.cdi.Workflow;
-import io.muster.service.workflow.WorkflowCode;
-import io.muster.service.workflow.WorkflowContext;
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.ClusterSingleton;
+import io.muster.cdi.Container;
 import io.muster.cdi.TopicConsumer;
-import io.muster.service.schedule.SingletonContext;
-import io.muster.service.topic.Topics;
-import io.muster.service.lock.Locks;
+import io.muster.cdi.Workflow;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.Rpc;
+import io.muster.service.lock.Locks;
+import io.muster.service.schedule.SingletonContext;
+import io.muster.service.schedule.SingletonTask;
+import io.muster.service.topic.Topics;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.Workflows;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
+import jakarta.inject.Inject;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import jakarta.annotation.Priority;
-import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.event.Shutdown;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
@@ -168,11 +168,14 @@ class OrderlyStopTest {
     }
 
     private Container start(String grace, Class<?>... beans) {
-        return Container.with(Map.of("muster.data.dir", directory.toString(), "muster.shards", "1", "muster.shutdown.grace", grace), beans);
+        return Container.with(
+                Map.of("muster.data.dir", directory.toString(), "muster.shards", "1", "muster.shutdown.grace", grace),
+                beans);
     }
 
     private Container startKitchen(String grace) {
-        return start(grace, Worker.class, Janitor.class, Resources.class, Baking.class, OvenEntity.class, Kitchen.class);
+        return start(
+                grace, Worker.class, Janitor.class, Resources.class, Baking.class, OvenEntity.class, Kitchen.class);
     }
 
     private static Duration timeToClose(Container container) {
@@ -192,11 +195,15 @@ class OrderlyStopTest {
         reset();
         workTime = Duration.ZERO;
         try (Container container = startKitchen("15s")) {
-            assertEquals("rye", container.get(Workflows.class).handle(Baking.class, "bread").join(LIMIT));
+            assertEquals(
+                    "rye",
+                    container.get(Workflows.class).handle(Baking.class, "bread").join(LIMIT));
             Entities<Oven> ovens = container.get(Kitchen.class).ovens();
             ovens.get("o").heat();
             assertEquals(List.of(), ovens.deadLetters("o"));
-            assertEquals(List.of("entity", "entity"), EVENTS.stream().filter(event -> !event.equals("singleton")).toList());
+            assertEquals(
+                    List.of("entity", "entity"),
+                    EVENTS.stream().filter(event -> !event.equals("singleton")).toList());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.muster.service.internal;
 
-import java.time.Duration;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
+import java.time.Duration;
 import java.util.Map;
 
 /** The groups and drivers of one service, for one start of a node. */

@@ -1,7 +1,5 @@
 package io.muster.cdi.extension.lite;
 
-import jakarta.enterprise.context.BeforeDestroyed;
-import jakarta.enterprise.context.ApplicationScoped;
 import io.muster.cdi.extension.MusterLifecycle;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -10,6 +8,8 @@ import io.muster.cdi.extension.validation.WorkflowCodeCheck;
 import io.muster.cdi.service.ServiceDeployment;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;

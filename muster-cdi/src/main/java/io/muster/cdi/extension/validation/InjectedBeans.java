@@ -31,7 +31,8 @@ final class InjectedBeans {
     InjectedBeans(BeanContainer container, Collection<Class<?>> enabled) {
         this.container = container;
         this.selectedByArchive = enabled.stream()
-                .filter(type -> type.isAnnotationPresent(Alternative.class) && !type.isAnnotationPresent(Priority.class))
+                .filter(type ->
+                        type.isAnnotationPresent(Alternative.class) && !type.isAnnotationPresent(Priority.class))
                 .toList();
     }
 
@@ -84,9 +85,10 @@ final class InjectedBeans {
     private Annotation[] qualifiers(Annotation[] annotations, String defaultName) {
         return Stream.of(annotations)
                 .filter(annotation -> container.isQualifier(annotation.annotationType()))
-                .map(annotation -> annotation instanceof Named named && named.value().isEmpty()
-                        ? NamedLiteral.of(defaultName)
-                        : annotation)
+                .map(annotation ->
+                        annotation instanceof Named named && named.value().isEmpty()
+                                ? NamedLiteral.of(defaultName)
+                                : annotation)
                 .toArray(Annotation[]::new);
     }
 
@@ -100,7 +102,8 @@ final class InjectedBeans {
             // The container reports the injection point itself.
             return List.of();
         }
-        // An alternative that a beans.xml selects may be invisible from here, and yet replace the beans that were found.
+        // An alternative that a beans.xml selects may be invisible from here, and yet replace the beans that were
+        // found.
         if (selectedByArchive.stream()
                 .anyMatch(other -> wanted.isAssignableFrom(other)
                         && beans.stream().noneMatch(bean -> bean.getBeanClass() == other))) {
@@ -128,7 +131,10 @@ final class InjectedBeans {
         }
         return bean.getInjectionPoints().stream()
                 .filter(point -> wanted.isAssignableFrom(TypeVariables.erasure(point.getType())))
-                .flatMap(point -> select(container.getBeans(point.getType(), point.getQualifiers().toArray(Annotation[]::new))).stream())
+                .flatMap(point ->
+                        select(container.getBeans(
+                                        point.getType(), point.getQualifiers().toArray(Annotation[]::new)))
+                                .stream())
                 .<Class<?>>map(Bean::getBeanClass)
                 .filter(type -> type != null && wanted.isAssignableFrom(type));
     }

@@ -1,6 +1,5 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.codec.TypeVariables;
 import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.cdi.Read;
@@ -14,6 +13,7 @@ import io.muster.cdi.extension.model.ReplicatedBean.Signature;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.TypeVariables;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.validation;
 
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,7 +19,9 @@ final class ThreadStarts {
 
     private static final List<Rule> RULES = List.of(
             new Rule("java\\.lang\\.Thread(\\$Builder)?", "start(VirtualThread)?\\("),
-            new Rule(CONCURRENT + "Executor", "(execute|(lazy|external)Submit|(submit|invoke|schedule)\\w*|\\w+Async)\\("),
+            new Rule(
+                    CONCURRENT + "Executor",
+                    "(execute|(lazy|external)Submit|(submit|invoke|schedule)\\w*|\\w+Async)\\("),
             new Rule(CONCURRENT + "CompletionService", "submit\\("),
             new Rule(CONCURRENT + "CompletionStage", "(\\w+Async|orTimeout|completeOnTimeout)\\("),
             new Rule(CONCURRENT + "ForkJoinTask", "(fork|invokeAll)\\("),
@@ -37,7 +39,9 @@ final class ThreadStarts {
             new Rule("jakarta\\.servlet\\.AsyncContext", "start\\("),
             new Rule("jakarta\\.ws\\.rs\\.client\\.Invocation(\\$Builder)?", "(async|rx|submit)\\("),
             new Rule("io\\.smallrye\\.mutiny\\..*", "(emitOn|runSubscriptionOn|delayIt|ticks)\\("),
-            new Rule("(reactor\\.core|io\\.reactivex)\\..*", "(subscribeOn|publishOn|observeOn|runOn|interval|delay\\w*)\\("),
+            new Rule(
+                    "(reactor\\.core|io\\.reactivex)\\..*",
+                    "(subscribeOn|publishOn|observeOn|runOn|interval|delay\\w*)\\("),
             new Rule("io\\.helidon\\.common\\.reactive\\..*", "(observeOn|interval|timer)\\("),
             new Rule("io\\.helidon\\.faulttolerance\\.Async", "invoke"),
             new Rule("io\\.vertx\\..*", "(executeBlocking\\w*|runOnContext|setTimer|setPeriodic)\\("));
@@ -73,9 +77,10 @@ final class ThreadStarts {
 
     /** Returns whether the container runs a method on another thread, as EJB, Concurrency and Fault Tolerance can. */
     static boolean isAsynchronous(Class<?> bean, Method method) {
-        return !Modifier.isStatic(method.getModifiers()) && Stream.of(method, method.getDeclaringClass(), bean)
-                .flatMap(element -> Stream.of(element.getAnnotations()))
-                .map(annotation -> annotation.annotationType().getSimpleName())
-                .anyMatch(name -> name.equals("Asynchronous") || name.equals("AsynchronousNonBlocking"));
+        return !Modifier.isStatic(method.getModifiers())
+                && Stream.of(method, method.getDeclaringClass(), bean)
+                        .flatMap(element -> Stream.of(element.getAnnotations()))
+                        .map(annotation -> annotation.annotationType().getSimpleName())
+                        .anyMatch(name -> name.equals("Asynchronous") || name.equals("AsynchronousNonBlocking"));
     }
 }

@@ -1,23 +1,23 @@
 package io.muster.cdi.extension.validation;
 
-import java.util.Arrays;
-import java.util.stream.Stream;
-import java.util.List;
-import jakarta.enterprise.inject.spi.BeanContainer;
 import io.muster.cdi.Activity;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.service.workflow.WorkflowCode;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the bytecode that the {@code run} method of a workflow reaches, and reports what a replay would get wrong. */
@@ -90,7 +90,10 @@ public final class WorkflowCodeCheck {
         if (reviewed(call.owner(), type, target)) {
             return false;
         }
-        if (target instanceof Method method && !call.onThis() && own(call.in()) && ThreadStarts.isAsynchronous(type, method)) {
+        if (target instanceof Method method
+                && !call.onThis()
+                && own(call.in())
+                && ThreadStarts.isAsynchronous(type, method)) {
             findings.add("calls the asynchronous method " + name + place(call.in()) + NO_THREADS);
         }
         return true;
@@ -105,7 +108,8 @@ public final class WorkflowCodeCheck {
 
     private static String place(Executable method) {
         return " in " + CallChain.simpleName(method.getDeclaringClass()) + "."
-                + (method instanceof Method ? method.getName() : "<init>").replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1") + ". ";
+                + (method instanceof Method ? method.getName() : "<init>").replaceAll("^lambda\\$(\\w+)\\$\\d+$", "$1")
+                + ". ";
     }
 
     private void inspect(Executable method, MethodBody body, List<WorkflowWalk.Call> calls) {

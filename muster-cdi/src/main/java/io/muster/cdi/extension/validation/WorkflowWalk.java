@@ -1,14 +1,14 @@
 package io.muster.cdi.extension.validation;
 
+import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Executable;
-import java.util.Comparator;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -100,7 +100,8 @@ final class WorkflowWalk {
         List<Call> calls = new ArrayList<>();
         for (ClassFile.Use use : file.uses(signature)) {
             Class<?> owner = load(use.owner(), type);
-            boolean constructorReference = use.opcode() == ClassFile.INVOKEDYNAMIC && use.name().equals("<init>");
+            boolean constructorReference =
+                    use.opcode() == ClassFile.INVOKEDYNAMIC && use.name().equals("<init>");
             if (owner != null && (use.opcode() == ClassFile.NEW || constructorReference)) {
                 instantiate(owner);
             }
@@ -177,7 +178,9 @@ final class WorkflowWalk {
         }
         if (type.isAnonymousClass()) {
             // Like a lambda, it may be called by code that the walk does not enter.
-            Stream.of(type.getDeclaredMethods()).sorted(Comparator.comparing(Method::toString)).forEach(this::enter);
+            Stream.of(type.getDeclaredMethods())
+                    .sorted(Comparator.comparing(Method::toString))
+                    .forEach(this::enter);
         }
     }
 
@@ -199,7 +202,9 @@ final class WorkflowWalk {
     private static String signature(Executable code) {
         return code instanceof Method method
                 ? method.getName() + CodeWalk.descriptor(method)
-                : "<init>" + MethodType.methodType(void.class, code.getParameterTypes()).descriptorString();
+                : "<init>"
+                        + MethodType.methodType(void.class, code.getParameterTypes())
+                                .descriptorString();
     }
 
     private static @Nullable Executable find(Class<?> receiver, ClassFile.Use call) {
@@ -210,7 +215,10 @@ final class WorkflowWalk {
                                     superclasses(receiver).flatMap(at -> Stream.of(at.getDeclaredMethods())),
                                     Stream.of(receiver.getMethods()))
                             .filter(method -> method.getName().equals(call.name()));
-            return candidates.filter(code -> signature(code).equals(call.method())).findFirst().orElse(null);
+            return candidates
+                    .filter(code -> signature(code).equals(call.method()))
+                    .findFirst()
+                    .orElse(null);
         } catch (LinkageError optionalDependency) {
             return null;
         }

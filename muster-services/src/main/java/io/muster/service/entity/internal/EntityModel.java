@@ -1,9 +1,9 @@
 package io.muster.service.entity.internal;
 
-import io.muster.codec.TypeVariables;
 import io.muster.MusterConfig;
 import io.muster.codec.Codecs;
 import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeVariables;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import java.lang.reflect.Method;
@@ -46,8 +46,10 @@ public final class EntityModel {
                             "cannot be called as an entity. Use an interface that has @Rpc methods and is not sealed");
                     continue;
                 }
-                TypeVariables variables = new TypeVariables(
-                        type.classes().stream().filter(api::isAssignableFrom).findFirst().orElse(api));
+                TypeVariables variables = new TypeVariables(type.classes().stream()
+                        .filter(api::isAssignableFrom)
+                        .findFirst()
+                        .orElse(api));
                 for (Method method : methods(api)) {
                     add(method, variables, component, codecs, problems);
                 }

@@ -1,6 +1,5 @@
 package io.muster.service.schedule.internal;
 
-import java.time.Duration;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
@@ -13,6 +12,7 @@ import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.spi.CommandHandler;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

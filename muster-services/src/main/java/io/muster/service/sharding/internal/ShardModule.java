@@ -1,6 +1,5 @@
 package io.muster.service.sharding.internal;
 
-import java.time.Duration;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
@@ -11,6 +10,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.sharding.Sharding;
 import io.muster.spi.CommandHandler;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.muster.service.topic.internal;
 
-import java.util.function.Function;
 import io.muster.CommandRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
@@ -13,6 +12,7 @@ import io.muster.service.internal.TypeNames;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * The stored name and the codec of the messages of a topic.

@@ -1,6 +1,5 @@
 package io.muster.service.topic.internal;
 
-import java.time.Duration;
 import io.muster.ConfigKeys;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
@@ -14,6 +13,7 @@ import io.muster.service.topic.Topics;
 import io.muster.service.topic.TransientTopic;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.muster.service.topic.internal;
 
-import io.muster.service.internal.Waits;
-import java.time.Duration;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
@@ -9,11 +7,13 @@ import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.TransientTopic;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

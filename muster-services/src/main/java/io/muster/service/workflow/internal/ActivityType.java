@@ -1,10 +1,9 @@
 package io.muster.service.workflow.internal;
 
-import java.lang.reflect.Type;
-import io.muster.codec.TypeVariables;
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
@@ -16,6 +15,7 @@ import io.muster.service.workflow.UncheckedArguments;
 import io.muster.service.workflow.WorkflowFailure;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;

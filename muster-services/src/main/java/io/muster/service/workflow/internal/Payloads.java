@@ -1,6 +1,5 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.codec.TypeVariables;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
@@ -8,6 +7,7 @@ import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;

@@ -122,7 +122,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     }
 
     /** Adds a method of a bean class as an activity, or throws {@link IllegalArgumentException} with the remedy. */
-    public synchronized ActivityType add(String name, ActivityOptions options, Class<?> bean, Method method, ActivityType.Body body) {
+    public synchronized ActivityType add(
+            String name, ActivityOptions options, Class<?> bean, Method method, ActivityType.Body body) {
         checkName("activity", name, activities.keySet());
         ActivityType added = new ActivityType(name, options, bean, method, payloads, body);
         activities.put(name, added);

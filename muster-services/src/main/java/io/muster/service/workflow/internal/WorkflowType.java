@@ -1,13 +1,13 @@
 package io.muster.service.workflow.internal;
 
-import java.util.Arrays;
-import io.muster.codec.TypeVariables;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

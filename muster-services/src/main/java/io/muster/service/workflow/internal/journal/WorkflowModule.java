@@ -1,6 +1,5 @@
 package io.muster.service.workflow.internal.journal;
 
-import java.time.Duration;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceModule;
@@ -13,6 +12,7 @@ import io.muster.service.workflow.internal.WorkflowClient;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.spi.CommandHandler;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
