@@ -248,6 +248,11 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     @Override
+    public void drain(Duration grace) {
+        workers.drain(grace);
+    }
+
+    @Override
     public void stop() {
         workers.stop();
         server.close();

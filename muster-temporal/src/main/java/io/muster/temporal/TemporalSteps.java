@@ -158,6 +158,11 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
+    public boolean replaying() {
+        return next < steps.size() || WorkflowUnsafe.isReplaying();
+    }
+
+    @Override
     public Run run() {
         return run;
     }

@@ -126,7 +126,8 @@ final class BatchWorkload implements Workload {
             WorkflowHandle<List<Integer>> batch = services.workflows().start(Batch.class, id, buggy);
             try {
                 if (buggy) {
-                    while (!batch.describe().state().closed() && batch.describe().state() != WorkflowState.PARKED) {
+                    while (!batch.describe().state().closed()
+                            && batch.describe().state() != WorkflowState.PARKED) {
                         services.node().host().sleep(Duration.ofMillis(500));
                     }
                     batch.cancel();
@@ -149,9 +150,11 @@ final class BatchWorkload implements Workload {
 
     @Override
     public boolean idle(Services services) {
-        return batches.keySet().stream()
-                .allMatch(id ->
-                        services.workflows().handle(Batch.class, id).describe().state().closed());
+        return batches.keySet().stream().allMatch(id -> services.workflows()
+                .handle(Batch.class, id)
+                .describe()
+                .state()
+                .closed());
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A registered activity: its options, its codecs and its code. This class is thread-safe. */
@@ -111,7 +112,9 @@ public final class ActivityType {
     /** Calls this activity as a step of the workflow that this thread runs. */
     public @Nullable Object call(@Nullable Object[] values) {
         RunContext context = (RunContext) Objects.requireNonNull(WorkflowThread.context());
-        return context.call(this, Payloads.encode("the arguments of " + name, () -> arguments.encode(values)));
+        Supplier<byte[]> encoder =
+                context.replaying() ? () -> arguments.encodeInAnyOrder(values) : () -> arguments.encode(values);
+        return context.call(this, Payloads.encode("the arguments of " + name, encoder));
     }
 
     /** Runs one attempt on this thread, and returns the encoded result. */

@@ -101,6 +101,11 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
+    public void drain(Duration grace) {
+        external.drain(grace);
+    }
+
+    @Override
     public void stop() {
         builtIn.stop();
         external.stop();

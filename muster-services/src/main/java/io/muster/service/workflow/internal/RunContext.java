@@ -199,6 +199,11 @@ final class RunContext implements WorkflowContext {
                 : Optional.empty();
     }
 
+    /** Returns whether the next call is recorded. The first release recorded sorted values that are refused now. */
+    boolean replaying() {
+        return steps.replaying();
+    }
+
     /** Receives a call of an activity from its proxy or interceptor. */
     @Nullable
     Object call(ActivityType activity, Bytes arguments) {
@@ -295,7 +300,7 @@ final class RunContext implements WorkflowContext {
             throw engine(() -> steps.stall("the registration of " + childClass.getName() + " as a workflow"));
         }
         WorkflowType child = catalog.require(childClass);
-        Bytes encoded = child.encodeInput(input);
+        Bytes encoded = replaying() ? child.encodeRecordedInput(input) : child.encodeInput(input);
         return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
             Fault fault = result.fault();
             if (fault != null) {

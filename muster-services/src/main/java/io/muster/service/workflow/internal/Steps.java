@@ -49,6 +49,9 @@ public interface Steps {
     /** Returns the identity of this run. */
     Run run();
 
+    /** Returns whether the next call repeats a recorded one. */
+    boolean replaying();
+
     /** Starts an activity with its retries, and returns its slot. */
     int activity(ActivityType type, Bytes arguments);
 

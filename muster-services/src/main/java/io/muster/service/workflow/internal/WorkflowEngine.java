@@ -79,6 +79,9 @@ public interface WorkflowEngine {
     /** Returns why this node must not report that it is ready, or empty. */
     Optional<String> unready();
 
+    /** Stops the workers that the engine has of its own, and gives their work a grace. Callers can still use it. */
+    default void drain(Duration grace) {}
+
     /** Ends the engine's threads and connections. */
     void stop();
 }

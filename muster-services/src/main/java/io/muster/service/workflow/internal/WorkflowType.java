@@ -104,6 +104,10 @@ public final class WorkflowType {
         return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encode(value));
     }
 
+    Bytes encodeRecordedInput(@Nullable Object value) {
+        return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encodeInAnyOrder(value));
+    }
+
     @Nullable
     Object input(Bytes bytes) {
         return Payloads.decode("the input of workflow '" + name() + "'", input, bytes);

@@ -36,8 +36,8 @@ class ActivityExceptionsTest {
         }
     }
 
-    private final ActivityExceptions exceptions =
-            new ActivityExceptions(new Payloads(), Activity.class, Activity.class.getMethods()[0]);
+    private final ActivityExceptions exceptions = new ActivityExceptions(
+            new Payloads(), Activity.class, Activity.class.getMethods()[0]);
 
     static Stream<Exception> thrown() {
         return Stream.of(

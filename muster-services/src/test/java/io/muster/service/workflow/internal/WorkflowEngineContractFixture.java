@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -66,6 +67,8 @@ public abstract class WorkflowEngineContractFixture {
         String charge(int cents) throws Declined;
 
         void down();
+
+        int count(SortedSet<Integer> bids);
 
         @UncheckedArguments
         void note(String text);
@@ -152,6 +155,11 @@ public abstract class WorkflowEngineContractFixture {
         @Override
         public String charge(int cents) throws Declined {
             throw new Declined("no funds", cents - 1);
+        }
+
+        @Override
+        public int count(SortedSet<Integer> bids) {
+            return bids.size();
         }
 
         @Override

@@ -172,6 +172,11 @@ abstract class ReplaySteps implements Steps {
         return run;
     }
 
+    @Override
+    public final boolean replaying() {
+        return next < length();
+    }
+
     /** Parks the run if the code that made a recorded call now passes other arguments. */
     private void compare(@Nullable Slot row, Bytes actual, Function<Bytes, String> printer) {
         RecordedArguments recorded = row == null ? null : row.arguments();

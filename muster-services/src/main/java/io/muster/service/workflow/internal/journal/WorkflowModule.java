@@ -67,11 +67,12 @@ public final class WorkflowModule implements ServiceModule {
     /** An external engine gives its activities the grace period; those of the built-in engine end with the shards. */
     @Override
     public void drain(Duration grace) {
-        engine().stop();
+        engine().drain(grace);
     }
 
     @Override
     public void stop() {
+        engine().stop();
         catalog.monitor().stop();
     }
 }

@@ -22,10 +22,13 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.WorkflowEngineContractFixture;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -374,6 +377,21 @@ class OrdinaryCodeTest extends WorkflowEngineContractFixture {
         parked.resume();
         assertEquals("ann", parked.join(LIMIT));
         assertEquals(1, metric("muster_workflow_signals_set_aside_total"));
+    }
+
+    @Test
+    void aSortedArgumentThatLosesItsOrderIsRefusedUnlessTheCallIsRecorded() {
+        memberAbsent = true;
+        AtomicReference<Comparator<Integer>> order = new AtomicReference<>();
+        Script script = (wf, work) -> {
+            SortedSet<Integer> bids = new TreeSet<>(order.get());
+            bids.addAll(List.of(10, 30));
+            return work.count(bids) + wf.receive("go", String.class);
+        };
+        reach(start("recorded", script), WorkflowState.WAITING);
+        order.set(Comparator.comparing(bid -> -bid));
+        assertEquals(List.of(), workflows.verify());
+        assertTrue(reach(start("new", script), WorkflowState.PARKED).failure().contains("comparator"));
     }
 
     public record Refuse(String by) {}
