@@ -61,6 +61,7 @@ class ConfigSpellingTest {
             case INTEGER -> "1";
             case DURATION -> "7s";
             case SIZE -> "32MiB";
+            case CHOICE -> key.choices().getFirst();
             default -> key.secret() ? "s".repeat(32) : "n1";
         };
     }

@@ -158,8 +158,9 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public boolean replaying() {
-        return next < steps.size() || WorkflowUnsafe.isReplaying();
+    public boolean recordedByFirstRelease(String name) {
+        check();
+        return !tasks.decide("sorted-" + next, true);
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  * service. This class is thread-safe.
  */
 public final class ActivitySlots {
+    private static final Duration RESUME_WAIT = Duration.ofSeconds(2);
+
     private final Host host;
     private final int capacity;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
@@ -41,8 +43,9 @@ public final class ActivitySlots {
         public void resumed() {
             onBlocked.accept(false);
             try {
-                // Work that has begun goes first, because its timeout is running.
-                take(true);
+                if (!take(true)) {
+                    overdraw();
+                }
             } catch (InterruptedException e) {
                 overdraw();
                 Thread.currentThread().interrupt();
@@ -58,29 +61,36 @@ public final class ActivitySlots {
 
     /** Waits for a slot for this thread. The listener learns when the thread begins and ends to wait for a service. */
     public Slot acquire(Consumer<Boolean> onBlocked) throws InterruptedException {
-        take(false);
+        var unused = take(false);
         Slot slot = new Slot(onBlocked);
         Blocking.listen(slot);
         return slot;
     }
 
-    private void take(boolean first) throws InterruptedException {
+    /**
+     * Returns whether the thread has a slot. Work that has begun goes first and waits only briefly: its timeout is
+     * running, and the holders of the slots may need its connection or its lock.
+     */
+    private boolean take(boolean begun) throws InterruptedException {
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         synchronized (this) {
             if (used < capacity) {
                 used++;
-                return;
+                return true;
             }
-            if (first) {
+            if (begun) {
                 waiting.addFirst(turn);
             } else {
                 waiting.addLast(turn);
             }
         }
         try {
-            while (!turn.isDone()) {
-                Waits.done(host, turn, Duration.ofMinutes(1));
+            while (!Waits.done(host, turn, begun ? RESUME_WAIT : Duration.ofMinutes(1))) {
+                if (begun) {
+                    return !leave(turn);
+                }
             }
+            return true;
         } catch (InterruptedException e) {
             if (!leave(turn)) {
                 release();
@@ -94,7 +104,7 @@ public final class ActivitySlots {
         return waiting.remove(turn);
     }
 
-    /** Interrupted code must be able to return at once. */
+    /** No slot is granted until the excess has ended. */
     private synchronized void overdraw() {
         used++;
     }

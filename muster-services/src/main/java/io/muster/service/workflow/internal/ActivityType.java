@@ -112,9 +112,10 @@ public final class ActivityType {
     /** Calls this activity as a step of the workflow that this thread runs. */
     public @Nullable Object call(@Nullable Object[] values) {
         RunContext context = (RunContext) Objects.requireNonNull(WorkflowThread.context());
-        Supplier<byte[]> encoder =
-                context.replaying() ? () -> arguments.encodeInAnyOrder(values) : () -> arguments.encode(values);
-        return context.call(this, Payloads.encode("the arguments of " + name, encoder));
+        String what = "the arguments of " + name;
+        Supplier<Bytes> strict = () -> Payloads.encode(what, () -> arguments.encode(values));
+        Supplier<Bytes> lenient = () -> Payloads.encode(what, () -> arguments.encodeInAnyOrder(values));
+        return context.call(this, checksArguments ? context.encode(name, strict, lenient) : strict.get());
     }
 
     /** Runs one attempt on this thread, and returns the encoded result. */

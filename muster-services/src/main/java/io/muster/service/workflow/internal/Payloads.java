@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.Added;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
@@ -37,7 +38,10 @@ public final class Payloads {
     private final Map<Class<?>, TypeCodec<Object>> signalCodecs = new ConcurrentHashMap<>();
 
     /** The sender does not know the receiver's type, so the value is encoded by its class, whose name goes with it. */
-    record Signal(String type, Bytes value) {}
+    record Signal(
+            String type,
+            Bytes value,
+            @Added(level = 2) @Nullable String formerly) {}
 
     Payloads() {}
 
@@ -93,14 +97,14 @@ public final class Payloads {
     Bytes signal(String name, Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Bytes encoded = encode("signal '" + name + "'", () -> signalCodec(type).encode(value));
-        return Bytes.of(SIGNALS.encode(new Signal(SignalTypes.sentAs(type), encoded)));
+        return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type))));
     }
 
     @SuppressWarnings("unchecked") // decoded by the codec of the type or of a subtype; Class.cast rejects primitives
     <T> T signal(String name, Class<T> type, Bytes bytes) {
         Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
         // A journal of command level 1 may hold a signal of another type, which its code has read as this one.
-        Class<?> sent = SignalTypes.named(signal.type(), type).orElse(type);
+        Class<?> sent = SignalTypes.named(signal, type).orElse(type);
         String what = "signal '" + name + "' of type " + signal.type();
         return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
     }
@@ -109,7 +113,7 @@ public final class Payloads {
     @Nullable
     String mismatch(Class<?> type, Bytes bytes) {
         Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
-        if (SignalTypes.named(signal.type(), type).isPresent()
+        if (SignalTypes.named(signal, type).isPresent()
                 || (SignalTypes.convertible(signal.type(), type) && decodes(type, signal.value()))) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.ServiceException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -12,6 +13,7 @@ import io.muster.service.workflow.Task;
 import io.muster.service.workflow.TaskCancelledException;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** The context of one replay. It encodes values and keeps the compensations; the engine's {@link Steps} do the rest. */
 final class RunContext implements WorkflowContext {
     private static final int STATUS_MAX = 500;
+    private static final int WRAPPERS_MAX = 5;
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private final WorkflowCatalog catalog;
@@ -199,9 +202,23 @@ final class RunContext implements WorkflowContext {
                 : Optional.empty();
     }
 
-    /** Returns whether the next call is recorded. The first release recorded sorted values that are refused now. */
-    boolean replaying() {
-        return steps.replaying();
+    /** Encodes the arguments of the next call, leniently if the first release has already accepted them. */
+    Bytes encode(String name, Supplier<Bytes> strict, Supplier<Bytes> lenient) {
+        try {
+            return strict.get();
+        } catch (ServiceException refused) {
+            Bytes accepted = lenient.get();
+            List<Call> inStart = captured;
+            captured = null;
+            try {
+                if (engine(() -> steps.recordedByFirstRelease(name))) {
+                    return accepted;
+                }
+            } finally {
+                captured = inStart;
+            }
+            throw refused;
+        }
     }
 
     /** Receives a call of an activity from its proxy or interceptor. */
@@ -250,10 +267,20 @@ final class RunContext implements WorkflowContext {
         throw (E) failure;
     }
 
-    /** Returns the failed step if an exception is an activity's own that the code threw again, or else the argument. */
+    /**
+     * Returns the failed step if the code has thrown an activity's own exception again, and otherwise the argument. A
+     * wrapper such as {@code UncheckedIOException} counts as that exception, unless it is a {@code WorkflowFailure}.
+     */
     Exception failedStep(Exception thrown) {
-        ActivityFailedException step = rebuilt.get(thrown);
-        return step != null ? step : thrown;
+        Throwable inner = thrown;
+        for (int depth = 0; inner != null && depth < WRAPPERS_MAX; depth++) {
+            ActivityFailedException step = rebuilt.get(inner);
+            if (step != null) {
+                return step;
+            }
+            inner = inner instanceof WorkflowFailure ? null : inner.getCause();
+        }
+        return thrown;
     }
 
     @Override
@@ -300,7 +327,7 @@ final class RunContext implements WorkflowContext {
             throw engine(() -> steps.stall("the registration of " + childClass.getName() + " as a workflow"));
         }
         WorkflowType child = catalog.require(childClass);
-        Bytes encoded = replaying() ? child.encodeRecordedInput(input) : child.encodeInput(input);
+        Bytes encoded = encode(child.name(), () -> child.encodeInput(input), () -> child.encodeRecordedInput(input));
         return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
             Fault fault = result.fault();
             if (fault != null) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Matches the class name that travels with a signal to the type that workflow code expects. */
 final class SignalTypes {
@@ -14,9 +15,10 @@ final class SignalTypes {
 
     private SignalTypes() {}
 
-    /** Returns the name under which a class is sent. A renamed class keeps its first name, which older code knows. */
-    static String sentAs(Class<?> type) {
-        return names(type).getFirst();
+    /** Returns the first name of a renamed class, which older code of the application knows, or null. */
+    static @Nullable String formerName(Class<?> type) {
+        List<String> names = names(type);
+        return names.size() == 1 ? null : names.getFirst();
     }
 
     private static List<String> names(Class<?> type) {
@@ -29,10 +31,11 @@ final class SignalTypes {
         return MethodType.methodType(type).wrap().returnType();
     }
 
-    /** Returns the expected class, or the variant of it, that has or once had a name. */
-    static Optional<Class<?>> named(String sent, Class<?> expected) {
+    /** Returns the expected class, or the variant of it, that shares a present or former name with a signal. */
+    static Optional<Class<?>> named(Payloads.Signal sent, Class<?> expected) {
         return variants(expected)
-                .filter(variant -> names(variant).contains(sent))
+                .filter(variant -> names(variant).stream()
+                        .anyMatch(name -> name.equals(sent.type()) || name.equals(sent.formerly())))
                 .findFirst();
     }
 

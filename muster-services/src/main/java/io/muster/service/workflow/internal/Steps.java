@@ -49,8 +49,11 @@ public interface Steps {
     /** Returns the identity of this run. */
     Run run();
 
-    /** Returns whether the next call repeats a recorded one. */
-    boolean replaying();
+    /**
+     * Returns whether the first release has recorded the next call, whose arguments this release refuses. That release
+     * accepted sorted collections that lose their order.
+     */
+    boolean recordedByFirstRelease(String name);
 
     /** Starts an activity with its retries, and returns its slot. */
     int activity(ActivityType type, Bytes arguments);

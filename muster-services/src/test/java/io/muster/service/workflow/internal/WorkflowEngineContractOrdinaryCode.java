@@ -113,13 +113,13 @@ public abstract class WorkflowEngineContractOrdinaryCode extends WorkflowEngineC
     }
 
     @Test
-    void anActivitysExceptionThatTheCodeThrowsAgainFailsTheExecution() {
+    void anActivitysExceptionThatTheCodeWrapsFailsTheExecution() {
         var run = start("rethrow", (wf, work) -> {
             try {
                 return "" + work.flaky(9);
             } catch (IllegalStateException e) {
                 work.a("seen");
-                throw e;
+                throw new IllegalArgumentException(e);
             }
         });
         assertTrue(reach(run, WorkflowState.FAILED).failure().contains("activity 'Work.flaky' failed"));
@@ -309,6 +309,21 @@ public abstract class WorkflowEngineContractOrdinaryCode extends WorkflowEngineC
         pass(Duration.ofSeconds(2));
         run.cancel();
         until(() -> effects.contains("cleaned"));
+    }
+
+    @Test
+    void aCancellationAfterTheCodeHasReturnedCompensatesAcrossReplays() {
+        var run = start("returned", (wf, work) -> {
+            wf.compensate(() -> work.a("last"));
+            wf.compensate(() -> wf.sleep(Duration.ofSeconds(3)));
+            wf.compensate(() -> work.b("first"));
+            wf.start(work::down);
+            return "";
+        });
+        reach(run, WorkflowState.WAITING);
+        run.cancel();
+        reach(run, WorkflowState.CANCELLED);
+        assertEquals(List.of("first", "last"), effects.subList(effects.size() - 2, effects.size()));
     }
 
     @Test

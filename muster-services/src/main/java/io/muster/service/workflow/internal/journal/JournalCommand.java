@@ -106,6 +106,10 @@ sealed interface JournalCommand {
     /** Tells what stalls the run; with an empty text it only carries the status. */
     record Note(String stall) implements Progress {}
 
+    /** Like a note, for an attempt that has not begun. It does not show that the run leaves its JVM alive. */
+    @Added(level = 2)
+    record Queued(String stall) implements Progress {}
+
     record Park(String reason, int retry) implements Progress {}
 
     record End(

@@ -189,8 +189,11 @@ final class LiveSteps extends ReplaySteps {
         if (slot < length()) {
             return false;
         }
-        // The next activity of a parked run has not begun, or it is the one that ends the JVM.
-        boolean notBegun = ahead || kind != HistoryEntry.Kind.ACTIVITY || execution.cancel() == Execution.Cancel.FORCED;
+        boolean notBegun = ahead || kind != HistoryEntry.Kind.ACTIVITY;
+        if (!notBegun && cancelledWhileParked() && mode(slot) == Execution.Mode.CANCELLABLE) {
+            // The activity may be the one that ends the JVM, so it does not run again.
+            throw park(CANCELLED_WHILE_PARKED);
+        }
         if (execution.cancel().pending() && mode(slot) == Execution.Mode.CANCELLABLE && notBegun) {
             add(new JournalCommand.Schedule(slot, HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, -1, null));
             return true;
@@ -222,12 +225,18 @@ final class LiveSteps extends ReplaySteps {
         unstarted.clear();
     }
 
+    /** Activities without an outcome may have used the slots after a cut, and their keys must not be used again. */
+    private String stepKey(int slot) {
+        Execution.Cut cut = execution.cut();
+        return cut != null && slot > cut.slot() ? origin.stepKey(slot) + "c" : origin.stepKey(slot);
+    }
+
     private void start(int slot, int attempt, int forgiven) {
         Call call = open.get(slot);
         if (call == null) {
             throw park(difference(slot, "waits before it reaches that slot"));
         }
-        Attempt context = new Attempt(origin.stepKey(slot), attempt, leader.token(), key.key(), null);
+        Attempt context = new Attempt(stepKey(slot), attempt, leader.token(), key.key(), null);
         ActivityRun.Step step = new ActivityRun.Step(
                 origin.serial(), slot, call.type(), record(call.type(), call.arguments()), forgiven);
         ActivityRun activity = new ActivityRun(worker, writer, wakeup, step, context);
@@ -316,7 +325,7 @@ final class LiveSteps extends ReplaySteps {
 
     /** Every outcome clears the note, so it is written at most once a second. */
     private void noteWaitForSlot() {
-        if (Waits.left(host, nextSlotNote).isPositive()) {
+        if (!atLevel2() || Waits.left(host, nextSlotNote).isPositive()) {
             return;
         }
         nextSlotNote = Waits.deadline(host, Driver.IDLE);
@@ -324,7 +333,7 @@ final class LiveSteps extends ReplaySteps {
         if (waiting ? execution.stall().isEmpty() : !execution.stall().isEmpty()) {
             String text = monitor().slots().describeWait(leader.node().id());
             if (waiting || execution.stall().equals(text)) {
-                write(new JournalCommand.Note(waiting ? text : ""));
+                write(new JournalCommand.Queued(waiting ? text : ""));
             }
         }
     }

@@ -15,10 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What a live and a dry replay share: they number the calls, compare each with the journal, and unwind. */
 abstract class ReplaySteps implements Steps {
+    static final String CANCELLED_WHILE_PARKED = "it was cancelled while parked";
+
     private final Run run;
     private final Bytes input;
     private final WorkflowType workflow;
@@ -149,7 +152,7 @@ abstract class ReplaySteps implements Steps {
         Execution.Cut cut = execution().cut();
         // Whatever the code does now, the recorded compensations are those of its first calls.
         if (cut != null && slot >= cut.from() && shieldedAt < 0) {
-            throw park("it was cancelled while parked");
+            throw park(CANCELLED_WHILE_PARKED);
         }
         Slot row = recorded(slot);
         if (row == null ? cancelledAt(slot, kind) : row.kind() == HistoryEntry.Kind.CANCEL && shieldedAt < 0) {
@@ -173,8 +176,10 @@ abstract class ReplaySteps implements Steps {
     }
 
     @Override
-    public final boolean replaying() {
-        return next < length();
+    public final boolean recordedByFirstRelease(String name) {
+        check();
+        Slot row = recorded(next);
+        return row != null && row.name().equals(name) && row.arguments() == null;
     }
 
     /** Parks the run if the code that made a recorded call now passes other arguments. */
@@ -300,18 +305,30 @@ abstract class ReplaySteps implements Steps {
     @Override
     public final void returned() {
         check();
-        if (next < length()) {
-            throw park(difference(firstUnreached(), "has ended"));
+        if (cancelledWhileParked()) {
+            throw park(next < length() ? difference(firstUnreached(), "has ended") : CANCELLED_WHILE_PARKED);
         }
-        if (execution().cancel() == Execution.Cancel.FORCED) {
-            throw park("it was cancelled while parked");
-        }
+    }
+
+    /** Returns whether the code is cut off wherever it stops. Compensations that have begun are never begun again. */
+    final boolean cancelledWhileParked() {
+        Execution row = execution();
+        return row.cut() != null || (row.cancel() == Execution.Cancel.FORCED && !row.compensating());
+    }
+
+    /** Command level 1 does not record that compensations have begun, so its unreached activities may be some. */
+    private boolean mayHaveCompensated() {
+        return IntStream.range(matched, length())
+                .mapToObj(this::recorded)
+                .anyMatch(row -> row != null && row.kind() == HistoryEntry.Kind.ACTIVITY && row.arguments() == null);
     }
 
     @Override
     public final @Nullable String cancelInsteadOfParking() {
-        boolean cancelled = execution().cut() != null || execution().cancel() == Execution.Cancel.FORCED;
-        if (!cancelled || shieldedAt >= 0 || (unwound && parked == null)) {
+        if (!cancelledWhileParked()
+                || shieldedAt >= 0
+                || (unwound && parked == null)
+                || (execution().cut() == null && mayHaveCompensated())) {
             return null;
         }
         parked = null;

@@ -30,6 +30,7 @@ final class Transition extends RunEdit {
         // Changed code may fail too early and then be parked, although no compensation has run.
         compensating |= command.compensating() && !(progress instanceof JournalCommand.Park);
         if (!(progress instanceof JournalCommand.Note)
+                && !(progress instanceof JournalCommand.Queued)
                 && !(progress instanceof JournalCommand.Wait wait && wait.busy())) {
             stall = "";
             settle();
@@ -40,6 +41,7 @@ final class Transition extends RunEdit {
             case JournalCommand.StartChild child -> startChild(child);
             case JournalCommand.Wait wait -> waitFor(wait);
             case JournalCommand.Note note -> note(note.stall());
+            case JournalCommand.Queued queued -> stall = queued.stall();
             case JournalCommand.Park park -> park(park);
             case JournalCommand.Withdraw step -> withdraw(step.slot());
             case JournalCommand.SetAside signal -> setAside(signal);
@@ -223,7 +225,7 @@ final class Transition extends RunEdit {
             RunKey child = new RunKey(row.name(), origin.stepKey(slot));
             context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
             if (atLevel2()) {
-                put(slot, row.marked(Slot.Mark.CANCEL_SENT));
+                move(slot, row.marked(Slot.Mark.CANCEL_SENT), row.phase(), row.value(), row.fault());
             }
         }
     }
@@ -375,7 +377,7 @@ final class Transition extends RunEdit {
                 break;
             }
         }
-        if (look < 0) {
+        if (look < 0 || cancelledSince(look)) {
             return false;
         }
         for (int i = length - 1; i > look; i--) {
@@ -390,6 +392,16 @@ final class Transition extends RunEdit {
         compensating = false;
         wake = true;
         return true;
+    }
+
+    /** A cancellation takes no slot of its own, and cannot be undone. */
+    private boolean cancelledSince(int look) {
+        long time = tables.slots.require(at(look)).time();
+        return IntStream.range(0, look)
+                .mapToObj(this::slot)
+                .anyMatch(row -> row != null
+                        && row.time() >= time
+                        && (row.phase() == Slot.Phase.CANCELLED || row.mark() == Slot.Mark.CANCEL_SENT));
     }
 
     /** A repeated start must be compared with the first input. A child is never started by a caller. */

@@ -97,6 +97,15 @@ class JournalStateTest {
     }
 
     @Test
+    void aLookIsNotReopenedAfterATaskWasCancelled() {
+        shard.upgrade();
+        advance(new JournalCommand.Schedule(0, HistoryEntry.Kind.TIMER, "", Bytes.EMPTY, 5000, null));
+        look(1, "go");
+        advance(new JournalCommand.Withdraw(0));
+        assertTrue(closesAfterALateSignal());
+    }
+
+    @Test
     void aLookIsNotReopenedAfterAWaitForAnotherSignal() {
         shard.upgrade();
         look(0, "go");

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -219,6 +220,49 @@ class OrdinaryCodeTest extends WorkflowEngineContractFixture {
         String failure = reach(restartAll("k"), WorkflowState.CANCELLED).failure();
         assertTrue(failure.contains("no longer reaches slots 1 to 3"), failure);
         assertEquals(List.of("ann", "bob", "cleo", "refund dan", "refund ann", "last"), effects);
+    }
+
+    @Test
+    void compensationsOfAParkedRunDoNotTakeTheKeysOfActivitiesThatACrashLeftUnrecorded() {
+        AtomicReference<String> first = new AtomicReference<>("ann");
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.b("refund"));
+            work.a(first.get());
+            wf.start(() -> work.slow("one", 3000));
+            work.slow("two", 3000);
+            return "";
+        });
+        pass(SECOND);
+        Set<String> used = Set.of(run.runId() + ":0", run.runId() + ":1", run.runId() + ":2");
+        first.set("bob");
+        run = restartAll("k");
+        reach(run, WorkflowState.PARKED);
+        first.set("ann");
+        run.cancel();
+        reach(run, WorkflowState.CANCELLED);
+        assertEquals(List.of("ann", "refund"), effects);
+        assertFalse(used.contains(keys.getLast()), keys::toString);
+    }
+
+    @Test
+    void aMismatchInAJournalOfLevelOneIsNotCompensatedASecondTime() {
+        memberAbsent = true;
+        AtomicReference<Boolean> changed = new AtomicReference<>(false);
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> wf.receive("go", String.class));
+            wf.compensate(() -> work.b("refund"));
+            var unused = changed.get() ? work.b("charge") : work.a("charge");
+            throw new WorkflowFailure("expected");
+        });
+        reach(run, WorkflowState.WAITING);
+        changed.set(true);
+        run = restartAll("k");
+        run.signal("go", "");
+        reach(run, WorkflowState.PARKED);
+        run.cancel();
+        pass(Duration.ofSeconds(3));
+        assertEquals(WorkflowState.PARKED, run.describe().state());
+        assertEquals(List.of("charge", "refund"), effects);
     }
 
     @Test
