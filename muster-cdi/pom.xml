@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.muster.cdi</module.name>
-    <test.jvms>2</test.jvms>
+    <test.jvms>3</test.jvms>
     <!-- Containers come and go, and nothing runs long enough for the optimising compiler to pay. -->
     <test.jvm.args>-Xmx1g -XX:TieredStopAtLevel=1 -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
