@@ -11,6 +11,7 @@ import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
 import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
@@ -277,6 +278,19 @@ class OrdinaryCodeTest extends WorkflowEngineContractFixture {
         pass(Duration.ofSeconds(3));
         assertEquals(WorkflowState.PARKED, run.describe().state());
         assertEquals(List.of("refund", "refuse"), effects);
+    }
+
+    @Test
+    void aSignalBetweenTheLastLookAndTheEndReachesTheCode() throws Exception {
+        var run = start("k", (wf, work) -> {
+            wf.start(() -> work.slow("keeps the execution open", 2000));
+            return wf.receive("item", String.class, Duration.ZERO).orElse("none");
+        });
+        pass(SECOND);
+        assertEquals(HistoryEntry.Outcome.TIMED_OUT, run.history().getFirst().outcome());
+        run.signal("item", "late");
+        assertEquals("late", run.join(LIMIT));
+        assertEquals(1, effects.size());
     }
 
     @Test
