@@ -5,23 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.Host;
 import io.muster.ServiceException;
-import io.muster.service.Service;
-import io.muster.service.ServiceCluster;
-import io.muster.service.Services;
 import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowFailure;
-import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.service.workflow.Workflows;
-import io.muster.service.workflow.internal.WorkflowEngineContractFixture;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -31,110 +24,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Everyday workflow code on the built-in engine, across restarts, deployments and command levels. */
-class OrdinaryCodeTest extends WorkflowEngineContractFixture {
-    private static final Logger LOG = Logger.getLogger("io.muster.service");
-
-    private final Map<String, String> properties = new TreeMap<>(Map.of("muster.shards", "1"));
-    private final List<LogRecord> logged = new CopyOnWriteArrayList<>();
-    private final Handler handler = new Handler() {
-        @Override
-        public void publish(LogRecord line) {
-            logged.add(line);
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
-    };
-    private ServiceCluster cluster;
-    private int version = 1;
-    private boolean memberAbsent;
-    private Consumer<Services> deployment = services -> {};
-
-    @Override
-    protected Workflows open() {
-        cluster = new ServiceCluster(
-                1,
-                properties,
-                services -> {
-                    register(
-                            services.workflowRegistry(),
-                            version,
-                            services.node().host());
-                    deployment.accept(services);
-                },
-                Service.WORKFLOWS);
-        if (memberAbsent) {
-            cluster.sim().crash("n3");
-        }
-        pass(Duration.ofSeconds(4));
-        return cluster.on("n1").workflows();
-    }
-
-    @Override
-    protected void pass(Duration time) {
-        cluster.sim().runFor(time);
-    }
-
-    @Override
-    protected Workflows callerOn(Host host) {
-        return cluster.sim().ids().stream()
-                .map(cluster::on)
-                .filter(services -> services.node().host().equals(host))
-                .findFirst()
-                .orElseThrow()
-                .workflows();
-    }
-
-    @BeforeEach
-    void listen() {
-        LOG.addHandler(handler);
-    }
-
-    @AfterEach
-    void close() {
-        LOG.removeHandler(handler);
-        cluster.close();
-    }
-
-    private WorkflowHandle<String> restartAll(String key) {
-        cluster.sim().ids().stream().filter(cluster.sim()::isRunning).toList().forEach(cluster.sim()::crash);
-        cluster.sim().ids().forEach(cluster.sim()::restart);
-        pass(Duration.ofSeconds(5));
-        workflows = cluster.on("n1").workflows();
-        return workflows.handle(Scripted.class, key);
-    }
-
-    private long metric(String name) {
-        return cluster.sim().ids().stream()
-                .filter(cluster.sim()::isRunning)
-                .flatMap(id -> cluster.on(id).node().metrics().entrySet().stream())
-                .filter(metric -> metric.getKey().startsWith(name))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
-    }
-
-    private List<LogRecord> logged(String code) {
-        return logged.stream()
-                .filter(line -> line.getMessage().startsWith(code))
-                .toList();
-    }
-
+class OrdinaryCodeTest extends JournalFixture {
     private static Script payAll(AtomicReference<List<String>> payees) {
         return (wf, work) -> {
             int paid = 0;
