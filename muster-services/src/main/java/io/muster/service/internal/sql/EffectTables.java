@@ -125,7 +125,8 @@ final class EffectTables {
      * seconds, so that the caller can report the wait.
      */
     boolean raiseFence(String shard, long token, Duration timeout) throws SQLException {
-        limitTime(timeout);
+        // The lock timeout must come before the statement timeout, because only its error names the cause.
+        limitTime(timeout.plusSeconds(2));
         if (postgres) {
             execute("select set_config('lock_timeout', '2s', true)");
         }

@@ -186,7 +186,9 @@ class SqlWorkflowTest {
             statement.execute("select * from muster_fence for share");
             var held = cluster.on("n1").workflows().start(Booking.class, "held", false);
             cluster.sim().runFor(Duration.ofMillis(120));
-            assertTrue(held.describe().waitingFor().contains("a transaction of an earlier leader"));
+            assertTrue(
+                    held.describe().waitingFor().contains("a transaction of an earlier leader"),
+                    held.describe()::toString);
             other.rollback();
             check(cluster, "held", false);
         }
