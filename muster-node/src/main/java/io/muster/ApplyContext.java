@@ -16,6 +16,28 @@ public interface ApplyContext {
     /** {@return the term of the leader that proposed the entry, starting at 1} */
     long term();
 
+    /**
+     * Returns the number of the group's latest recovery, which is a restore from a backup or a forced new cluster. A
+     * state machine that stores the number can tell that acknowledged commands may have been lost.
+     *
+     * @return 0 if the group was never recovered; otherwise a number that grows with each recovery, also when one
+     *     backup is restored twice. It is the time of the recovery in seconds since 1970, or a number below one
+     *     million if an older release has recovered the group
+     */
+    default long recovery() {
+        return recoveryOf(term());
+    }
+
+    /**
+     * Returns the {@linkplain #recovery() number of the recovery} that precedes a term.
+     *
+     * @param term a term of a group
+     * @return the number, which is the term without its lowest 20 bits
+     */
+    static long recoveryOf(long term) {
+        return term >>> 20;
+    }
+
     /** {@return the group name, such as {@code default}} */
     String group();
 

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.ApplyContext;
 import io.muster.DataDirectory.Kept;
 import io.muster.DataDirectory.NewCluster;
 import io.muster.DeploymentRejectedException;
@@ -55,8 +56,8 @@ public final class ForcedRecovery {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** The disk may be almost full, and little is written; still enough for 16,000 groups. */
     private static final int SEGMENT_BYTES = 4 << 20;
-    /** More than the lost majority can have been ahead: no fencing token of before may be larger than a new one. */
-    static final long TERMS = 1L << 20;
+    /** The terms between two recovery numbers: more than the lost majority can have been ahead. */
+    private static final long TERMS = 1L << 20;
 
     private final LogDevice device;
     private final LogIdentity known;
@@ -135,7 +136,8 @@ public final class ForcedRecovery {
             groups.addAll(snapshots.groups());
             List<Write> unit = new ArrayList<>();
             long data = metadata.metadata().data();
-            groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, unit)));
+            Instant now = environment.clock().instant();
+            groups.forEach(group -> kept.add(leadAlone(group, held.restored(group), data, now, unit)));
             if (kept.stream().allMatch(group -> group.lastIndex() == 0)) {
                 throw NodeStorage.rejected(
                         "'" + owner.nodeId() + "' holds no entry of any group: take the data of another node");
@@ -158,7 +160,7 @@ public final class ForcedRecovery {
         return SegmentedLog.open(device, identity, options, random, environment.clock());
     }
 
-    private Kept leadAlone(int group, Restored held, long data, List<Write> unit) {
+    private Kept leadAlone(int group, Restored held, long data, Instant now, List<Write> unit) {
         SnapshotMark snapshot = held.snapshot();
         EntryId last = held.terms().last();
         if (snapshot != null
@@ -169,7 +171,7 @@ public final class ForcedRecovery {
             unit.add(new Write.CompactPrefix(group, 1, last));
         }
         HardState hard = held.hardState();
-        long term = Math.max(hard.term(), last.term()) + TERMS;
+        long term = termAfter(Math.max(hard.term(), last.term()), now);
         long index = last.index() + 1;
         long self = known.owner().nodeKey();
         unit.add(new Write.Append(
@@ -178,6 +180,14 @@ public final class ForcedRecovery {
         long committed =
                 Math.max(hard.commit(), snapshot == null ? 0 : snapshot.last().index());
         return new Kept(group, last.index(), last.term(), committed);
+    }
+
+    /**
+     * Returns the first term after a recovery. It exceeds every term that the old cluster can have reached, so fencing
+     * tokens keep growing, and it tells the state machines the time of the recovery.
+     */
+    static long termAfter(long term, Instant now) {
+        return Math.max(ApplyContext.recoveryOf(term) + 2, now.getEpochSecond()) * TERMS;
     }
 
     /** Returns the configuration in which a node is the only member. */

@@ -39,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -205,19 +206,19 @@ public final class StagedBackup {
                 SnapshotSink sink = new SnapshotSink(snapshots, alone);
                 InputStream in = Files.newInputStream(directory.resolve(UNPACKING))) {
             BackupFormat.read(in, OutputStream.nullOutputStream(), sink);
+            Instant now = environment.clock().instant();
             for (Backup.Part part : backup.groups()) {
                 if (log.restored(part.id()).hardState().term() == 0) {
-                    log.write(firstWrites(part, owner, alone));
+                    log.write(firstWrites(part, owner, alone, now));
                 }
             }
             log.force();
         }
     }
 
-    /** The term is above any that the old cluster can have reached since, so fencing tokens keep growing. */
-    private static List<Write> firstWrites(Backup.Part part, LogOwner owner, Payload alone) {
+    private static List<Write> firstWrites(Backup.Part part, LogOwner owner, Payload alone, Instant now) {
         long index = part.index() + 1;
-        long term = part.term() + ForcedRecovery.TERMS;
+        long term = ForcedRecovery.termAfter(part.term(), now);
         return List.of(
                 new Write.CompactPrefix(part.id(), 1, new EntryId(part.index(), part.term())),
                 new Write.Append(part.id(), 2, List.of(new Entry(index, term, EntryKind.CONFIG, alone))),
