@@ -74,6 +74,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load or raise muster.limits.queue."
 
+      - alert: MusterShardNearlyFull
+        expr: muster_shard_bytes > ignoring(group) group_left 0.8 * muster_shard_max_bytes
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.group }} on {{ $labels.instance }} is over 80 % full. Remove states or raise muster.shard.max-bytes; see MUSTER-0869."
+
+      - alert: MusterRelayStalled
+        expr: muster_relays_stalled > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot deliver messages between groups. See MUSTER-0868 in its log."
+
       - alert: MusterCertificateExpiring
         expr: muster_tls_certificate_expiry_seconds < 7 * 86400 # lower this for short-lived certificates
         for: 10m

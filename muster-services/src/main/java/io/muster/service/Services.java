@@ -14,6 +14,7 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.lock.Locks;
@@ -69,6 +70,7 @@ public final class Services implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private final Stalls stalls = new Stalls();
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
@@ -106,7 +108,7 @@ public final class Services implements AutoCloseable {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
             parts.add(Inboxes.PART);
             parts.add(closedWorkflows.part());
-            shards = new ShardModule(config, parts);
+            shards = new ShardModule(config, parts, stalls);
         }
         return shards;
     }
@@ -169,6 +171,7 @@ public final class Services implements AutoCloseable {
         }
         if (!config.membership().witness()) {
             sql.start(running.host());
+            stalls.start(running);
             shardsAnd(modules.values()).forEach(module -> module.start(running));
         }
         node = running;
@@ -237,6 +240,11 @@ public final class Services implements AutoCloseable {
     /** {@return where to register the code of workflows; needs {@link Service#WORKFLOWS}} */
     public WorkflowRegistry workflowRegistry() {
         return module(Service.WORKFLOWS, WorkflowModule.class).catalog();
+    }
+
+    /** {@return a message for each relay on this node that has undelivered messages and makes no progress} */
+    public List<String> stalls() {
+        return stalls.reported();
     }
 
     /** {@return whether this node runs shards, which entities and workflows need} */

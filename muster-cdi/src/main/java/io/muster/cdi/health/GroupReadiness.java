@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 record GroupReadiness(String name, Supplier<ClusterStatus> group) implements HealthCheck {
     @Override
     public HealthCheckResponse call() {
-        return call(Optional::empty);
+        return call(Optional::empty, Optional.empty());
     }
 
-    /** Checks the group, and then a further reason not to be ready. */
-    HealthCheckResponse call(Supplier<Optional<String>> further) {
+    /** Checks the group, and then a further reason not to be ready. A stall is reported, and leaves the node ready. */
+    HealthCheckResponse call(Supplier<Optional<String>> further, Optional<String> stall) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(name);
+        stall.ifPresent(text -> response.withData("stalled", text));
         try {
             ClusterStatus status = group.get();
             StatusData.add(response, status);

@@ -34,6 +34,6 @@ public class ReadinessCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        return new GroupReadiness("muster", cluster::glance).call(runtime::unready);
+        return new GroupReadiness("muster", cluster::glance).call(runtime::unready, runtime.stall());
     }
 }

@@ -40,6 +40,12 @@ public class ServiceRuntime {
                 : Optional.empty();
     }
 
+    /** Returns the first relay of this node that makes no progress. */
+    public Optional<String> stall() {
+        Services running = services;
+        return running == null ? Optional.empty() : running.stalls().stream().findFirst();
+    }
+
     private static Optional<Setting> setting(Config config, String key) {
         ConfigValue found = config.getConfigValue(key);
         return Optional.ofNullable(found.getValue())

@@ -3,26 +3,33 @@ package io.muster.service.sharding.internal;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Table;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The replicated letters from one shard to the others, numbered for each target, and what it has received. */
 final class Outbox {
     private static final int BATCH_LETTERS = 256;
-    private static final int BATCH_BYTES = 256 << 10;
+    /** More than the encoding adds to the body of a letter. */
+    private static final int LETTER_OVERHEAD = 40;
 
     private final Table<Slot, Letter> letters;
     private final Table<ShardId, Long> sent;
     private final Table<ShardId, Long> received;
     private final Table<String, Long> holds;
-    private final TreeMap<ShardId, Integer> waiting = new TreeMap<>();
+    private final Table<ShardId, Partial> partials;
+    private final TreeMap<ShardId, TreeSet<Long>> waiting = new TreeMap<>();
 
     /** A command for a part in another shard. */
     record Letter(String part, Bytes body) {}
 
     record Slot(ShardId target, long number) {}
+
+    /** The first bytes of a letter that arrives in pieces. */
+    record Partial(long number, Bytes start) {}
 
     /** The notice that the outbox has a new letter. */
     enum Notice {
@@ -38,9 +45,15 @@ final class Outbox {
         sent = tables.table("sent", ShardId.class, Long.class, (target, number) -> 0);
         received = tables.table("received", ShardId.class, Long.class, (source, number) -> 0);
         holds = tables.table("holds", String.class, Long.class, (id, until) -> 0);
+        partials = tables.table("partials", ShardId.class, Partial.class, (source, row) -> row.start()
+                .size());
         letters.index((slot, before, after) -> {
-            waiting.merge(slot.target(), (after == null ? 0 : 1) - (before == null ? 0 : 1), Integer::sum);
-            waiting.remove(slot.target(), 0);
+            TreeSet<Long> numbers = waiting.computeIfAbsent(slot.target(), target -> new TreeSet<>());
+            if (after != null) {
+                numbers.add(slot.number());
+            } else if (numbers.remove(slot.number()) && numbers.isEmpty()) {
+                waiting.remove(slot.target());
+            }
         });
     }
 
@@ -48,18 +61,21 @@ final class Outbox {
         return Objects.requireNonNullElse(table.find(shard), 0L);
     }
 
-    void post(ShardId target, Letter letter) {
-        long number = number(sent, target) + 1;
+    /** Stores a letter under the next number, which is above a floor. */
+    void post(ShardId target, Letter letter, long floor) {
+        long number = Math.max(number(sent, target), floor) + 1;
         sent.put(target, number);
         letters.put(new Slot(target, number), letter);
     }
 
-    long first(ShardId target) {
-        return number(sent, target) - waiting.getOrDefault(target, 0) + 1;
+    /** Returns the number of the first letter for a target after a number, or {@link Long#MAX_VALUE}. */
+    long next(ShardId target, long after) {
+        TreeSet<Long> numbers = waiting.get(target);
+        return numbers == null ? Long.MAX_VALUE : Objects.requireNonNullElse(numbers.higher(after), Long.MAX_VALUE);
     }
 
     void remove(ShardId target, long last) {
-        for (long number = first(target); number <= last; number++) {
+        for (long number = next(target, 0); number <= last; number = next(target, number)) {
             letters.remove(new Slot(target, number));
         }
     }
@@ -71,13 +87,43 @@ final class Outbox {
             return new ShardReply.Stale();
         }
         long last = number(received, relay.source());
+        if (relay.afterGap()) {
+            last = Math.max(last, relay.first() - 1);
+        }
         for (int i = 0; i < relay.letters().size(); i++) {
             if (relay.first() + i == last + 1) {
                 received.put(relay.source(), ++last);
+                partials.remove(relay.source());
                 deliver.accept(relay.letters().get(i));
             }
         }
         return new ShardReply.Done(last);
+    }
+
+    /** Collects the pieces of a letter, and receives it with the last. A piece out of order gets a stale reply. */
+    ShardReply receive(ShardCommand.RelayPiece command, long now, Consumer<Letter> deliver) {
+        ShardCommand.Relay relay = command.piece();
+        long last = number(received, relay.source());
+        if (relay.first() <= last) {
+            return new ShardReply.Done(last);
+        }
+        Partial known = partials.find(relay.source());
+        byte[] start = command.offset() == 0 || known == null || known.number() != relay.first()
+                ? new byte[0]
+                : known.start().array();
+        if (start.length != command.offset()) {
+            return new ShardReply.Stale();
+        }
+        Letter piece = relay.letters().getFirst();
+        byte[] joined = Arrays.copyOf(start, start.length + piece.body().size());
+        System.arraycopy(
+                piece.body().array(), 0, joined, start.length, piece.body().size());
+        if (joined.length < command.size()) {
+            partials.put(relay.source(), new Partial(relay.first(), Bytes.of(joined)));
+            return new ShardReply.Done(last);
+        }
+        List<Letter> whole = List.of(new Letter(piece.part(), Bytes.of(joined)));
+        return receive(new ShardCommand.Relay(relay.source(), relay.first(), whole, relay.afterGap()), now, deliver);
     }
 
     private void dropLapsedHolds(long now) {
@@ -105,19 +151,19 @@ final class Outbox {
         return List.copyOf(waiting.keySet());
     }
 
-    /** Returns the next letters for a target, beginning after a number. */
-    ShardCommand.Relay batch(ShardId source, ShardId target, long after) {
-        long first = Math.max(first(target), after + 1);
+    /** Returns the consecutive letters for a target that follow a number. Only a single letter can exceed the size. */
+    List<Letter> batch(ShardId target, long after, int maxBytes) {
+        long first = next(target, after);
         List<Letter> batch = new ArrayList<>();
         long bytes = 0;
         while (batch.size() < BATCH_LETTERS) {
             Letter letter = letters.find(new Slot(target, first + batch.size()));
-            if (letter == null || (!batch.isEmpty() && bytes + letter.body().size() > BATCH_BYTES)) {
+            bytes += letter == null ? 0 : LETTER_OVERHEAD + letter.body().size();
+            if (letter == null || (!batch.isEmpty() && bytes > maxBytes)) {
                 break;
             }
-            bytes += letter.body().size();
             batch.add(letter);
         }
-        return new ShardCommand.Relay(source, first, batch);
+        return batch;
     }
 }

@@ -1,7 +1,11 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.CommandRejectedException;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Stalls;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,28 +15,43 @@ import org.jspecify.annotations.Nullable;
 /** Carries the letters of one shard to their targets while this node leads it, one batch at a time for each target. */
 final class OutboxRelay {
     private static final Duration AFTER_REFUSAL = Duration.ofMillis(200);
+    private static final int BATCH_BYTES_MAX = 256 << 10;
+    /** More than a command adds to its letters. It is half of the smallest {@code muster.limits.command-size}. */
+    private static final int COMMAND_OVERHEAD = 512;
 
     private final Shards shards;
     private final ShardId source;
+    private final Stalls stalls;
     private final Runnable wake;
     private final Map<ShardId, Route> routes = new HashMap<>();
 
+    /** The progress towards one target. */
     private static final class Route {
+        final String name;
+
         @Nullable
         CompletableFuture<ShardReply> relaying;
 
         CompletableFuture<?> removing = CompletableFuture.completedFuture(null);
         long received;
         long notBefore;
+        int batchBytes;
+        /** The letter that is being sent in pieces, and its bytes up to the end of the latest piece. */
+        long splitLetter;
 
-        Route(long now) {
-            notBefore = now;
+        int sentBytes;
+
+        Route(String name, long now, int batchBytes) {
+            this.name = name;
+            this.notBefore = now;
+            this.batchBytes = batchBytes;
         }
     }
 
-    OutboxRelay(Shards shards, ShardId source, Runnable wake) {
+    OutboxRelay(Shards shards, ShardId source, Stalls stalls, Runnable wake) {
         this.shards = shards;
         this.source = source;
+        this.stalls = stalls;
         this.wake = wake;
     }
 
@@ -41,13 +60,31 @@ final class OutboxRelay {
         List<ShardId> targets = shards.local(source, state -> state.outbox().targets());
         long now = shards.node().host().nanoTime();
         for (ShardId target : targets) {
-            // A target that this node lacks keeps its letters until another node leads.
+            Route route = routes.computeIfAbsent(target, absent -> newRoute(target, now));
             if (shards.layout().groups().contains(target.group())
                     && target.number() < shards.layout().count(target.group())) {
-                step(target, routes.computeIfAbsent(target, absent -> new Route(now)), now);
+                step(target, route, now);
+            } else {
+                stalls.failed(route.name, "this node lacks that shard; configure the same shard groups on all nodes");
             }
         }
+        routes.forEach((target, route) -> {
+            if (!targets.contains(target)) {
+                stalls.clear(route.name);
+            }
+        });
         return targets.isEmpty() ? Driver.IDLE : AFTER_REFUSAL;
+    }
+
+    private Route newRoute(ShardId target, long now) {
+        int limit = shards.node().config().limits().commandSize() - COMMAND_OVERHEAD;
+        return new Route(
+                "the relay from " + source.name() + " to " + target.name(), now, Math.min(BATCH_BYTES_MAX, limit));
+    }
+
+    /** Withdraws the reports of stalls, because another node takes over. */
+    void stop() {
+        routes.values().forEach(route -> stalls.clear(route.name));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback only signals
@@ -55,26 +92,65 @@ final class OutboxRelay {
         CompletableFuture<ShardReply> relaying = route.relaying;
         if (relaying != null && relaying.isDone()) {
             route.relaying = null;
-            if (!relaying.isCompletedExceptionally()
-                    && relaying.join() instanceof ShardReply.Done done
-                    && done.value() > route.received) {
-                route.received = done.value();
+            String failure = evaluate(route, relaying);
+            if (failure == null) {
+                stalls.clear(route.name);
             } else {
+                stalls.failed(route.name, failure);
+                route.sentBytes = 0;
                 route.notBefore = now + AFTER_REFUSAL.toNanos();
             }
         }
         if (route.removing.isDone()
-                && shards.local(source, state -> state.outbox().first(target)) <= route.received) {
+                && shards.local(source, state -> state.outbox().next(target, 0)) <= route.received) {
             route.removing = shards.submit(source, new ShardCommand.Relayed(target, route.received), shards.options());
         }
-        if (route.relaying == null && now - route.notBefore >= 0) {
-            ShardCommand.Relay batch =
-                    shards.local(source, state -> state.outbox().batch(source, target, route.received));
-            if (!batch.letters().isEmpty()) {
-                CompletableFuture<ShardReply> sent = shards.submit(target, batch, shards.options());
-                route.relaying = sent;
-                sent.whenComplete((reply, failure) -> wake.run());
-            }
+        ShardCommand next = route.relaying == null && now - route.notBefore >= 0 ? next(target, route) : null;
+        if (next != null) {
+            CompletableFuture<ShardReply> sent = shards.submit(target, next, shards.options());
+            route.relaying = sent;
+            sent.whenComplete((reply, failure) -> wake.run());
         }
+    }
+
+    /** Takes the target's answer into account. Returns why it shows no progress, or null. */
+    private static @Nullable String evaluate(Route route, CompletableFuture<ShardReply> answer) {
+        if (answer.isCompletedExceptionally()) {
+            Throwable failure = answer.exceptionNow();
+            if (failure instanceof CommandRejectedException) {
+                // The target's leader has a smaller limit than this node.
+                route.batchBytes = Math.max(COMMAND_OVERHEAD, route.batchBytes / 2);
+            }
+            return String.valueOf(failure.getMessage());
+        }
+        if (!(answer.join() instanceof ShardReply.Done done)) {
+            return "the target holds its letters back for a backup";
+        }
+        boolean advanced = done.value() > route.received || route.sentBytes > 0;
+        route.received = done.value();
+        return advanced
+                ? null
+                : "the target waits for letters that a recovery has lost; this ends when all members are upgraded";
+    }
+
+    private @Nullable ShardCommand next(ShardId target, Route route) {
+        ShardCommand.Relay batch = shards.local(source, state -> state.batch(target, route.received, route.batchBytes));
+        if (batch.letters().isEmpty()) {
+            return null;
+        }
+        Outbox.Letter letter = batch.letters().getFirst();
+        int size = letter.body().size();
+        int from = route.splitLetter == batch.first() ? route.sentBytes : 0;
+        route.sentBytes = 0;
+        if (size <= route.batchBytes || shards.local(source, ShardState::currentLevel) < 2) {
+            return batch;
+        }
+        int to = Math.min(size, from + route.batchBytes);
+        route.splitLetter = batch.first();
+        route.sentBytes = to < size ? to : 0;
+        Bytes body = Bytes.of(Arrays.copyOfRange(letter.body().array(), from, to));
+        List<Outbox.Letter> piece = List.of(new Outbox.Letter(letter.part(), body));
+        return new ShardCommand.RelayPiece(
+                new ShardCommand.Relay(source, batch.first(), piece, batch.afterGap()), from, size);
     }
 }

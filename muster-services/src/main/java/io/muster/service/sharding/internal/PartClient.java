@@ -63,6 +63,17 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         }
     }
 
+    /** Returns whether a shard has room for this much within a reserve of an eighth beyond its limit. */
+    public boolean hasReserve(ShardId shard, long bytes) {
+        return shards.hasRoom(shard, bytes - shards.maxBytes() / 8, options().timeout());
+    }
+
+    /** Returns the command level of a shard, or 1 if that is not known. */
+    public int level(ShardId shard) {
+        shards.awaitReplay(shard, options().timeout());
+        return shards.level(shard);
+    }
+
     /** Writes a command without a token, and waits for its reply. */
     public R call(ShardId shard, C command, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());

@@ -23,6 +23,9 @@ public interface PartContext<C> {
     /** Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader. */
     boolean full();
 
+    /** Returns the {@code muster.idempotency.window} of the shard's latest leader, in milliseconds. */
+    long keyWindow();
+
     /** Returns the shard of a key in this shard's own shard group. */
     ShardId locate(String type, String key);
 

@@ -17,4 +17,11 @@ public interface PartLogic<C, R> {
 
     /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
     void tick(PartContext<C> context);
+
+    /**
+     * Reacts to a restore or a forced new cluster, after which this shard or any other may have lost entries.
+     *
+     * @param floor exceeds every number that a counter of this shard can have reached before
+     */
+    default void recovered(long floor, PartContext<C> context) {}
 }

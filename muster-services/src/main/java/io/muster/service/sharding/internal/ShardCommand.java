@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import java.util.List;
 
@@ -23,8 +24,23 @@ sealed interface ShardCommand {
     /** Takes back the attempts of a former leader, whose JVM has survived them. */
     record Withdraw(long token) implements ShardCommand {}
 
-    /** Delivers consecutive letters of another shard's outbox. */
-    record Relay(ShardId source, long first, List<Outbox.Letter> letters) implements ShardCommand {}
+    /**
+     * Delivers consecutive letters of another shard's outbox. With {@code afterGap}, the source holds no earlier letter
+     * that the target lacks, so the target does not wait for the numbers before {@code first}.
+     */
+    record Relay(
+            ShardId source,
+            long first,
+            List<Outbox.Letter> letters,
+            @Added(level = 2) boolean afterGap) implements ShardCommand {}
+
+    /** Carries a piece of a letter that does not fit one command. {@code piece} has one letter, with part of its body. */
+    @Added(level = 2)
+    record RelayPiece(Relay piece, int offset, int size) implements ShardCommand {}
+
+    /** Records the {@code muster.idempotency.window} of the leader. */
+    @Added(level = 2)
+    record SetKeyWindow(long millis) implements ShardCommand {}
 
     /** Removes the letters that a target has received. */
     record Relayed(ShardId target, long last) implements ShardCommand {}

@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
@@ -22,6 +23,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     public static final int ATTEMPTS_MAX = 6;
 
     private static final int ALONE_AFTER = 3;
+    /** More than the shard's command adds to that of a part. */
+    private static final int RUN_OVERHEAD = 64;
 
     private final ShardTenure tenure;
     private final ShardPart<P, C, R> part;
@@ -133,6 +136,24 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
      */
     public R write(C command) throws InterruptedException {
         return part.reply(tenure.write(new ShardCommand.Run(part.name(), token(), part.encode(command))));
+    }
+
+    /** Throws {@link CommandRejectedException} if {@link #write} would refuse a command for its size. */
+    public void requireFits(C command) {
+        int size = part.encode(command).size() + RUN_OVERHEAD;
+        int limit = node().config().limits().commandSize();
+        if (size > limit) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.TOO_LARGE,
+                    "the outcome needs " + size + " bytes, and muster.limits.command-size is " + limit
+                            + ": return and save less, or raise that limit",
+                    null);
+        }
+    }
+
+    /** Returns the {@linkplain ApplyContext#recovery number of the shard's latest recovery}. */
+    public long recovery() {
+        return ApplyContext.recoveryOf(tenure.term());
     }
 
     /** Runs a query on the state, which includes every write of this leader that has returned. */

@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.Sharding;
 import io.muster.spi.CommandHandler;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. */
 public final class ShardModule implements ServiceModule {
     private final ShardLayout layout;
+    private final Stalls stalls;
     private final Map<ShardId, ShardState> states = new TreeMap<>();
     private final Map<ShardId, ServiceState<ShardCommand, ShardReply>> handlers = new TreeMap<>();
     private final Map<String, Function<ShardTenure, PartWorker>> factories = new ConcurrentSkipListMap<>();
@@ -39,7 +41,8 @@ public final class ShardModule implements ServiceModule {
             Sharding sharding) {}
 
     /** Declares the state of every part in every shard, whether or not its service is enabled. */
-    public ShardModule(MusterConfig config, List<ShardPart<?, ?, ?>> parts) {
+    public ShardModule(MusterConfig config, List<ShardPart<?, ?, ?>> parts, Stalls stalls) {
+        this.stalls = stalls;
         layout = new ShardLayout(config);
         for (ShardId id : layout.all()) {
             ShardState state = new ShardState(id, parts);
@@ -62,7 +65,7 @@ public final class ShardModule implements ServiceModule {
         ShardUpgrader upgrader = new ShardUpgrader(shards);
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
-            runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader));
+            runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader, stalls));
         });
         ShardBalancer balancer = new ShardBalancer(shards, runners.values());
         PlacementPlanner planner = new PlacementPlanner(shards, balancer);
@@ -80,6 +83,7 @@ public final class ShardModule implements ServiceModule {
                     .gauge("muster_shard_level" + label, () -> shards.peek(runner.id(), ShardState::currentLevel, 0));
             runner.start();
         }
+        node.telemetry().gauge("muster_shard_max_bytes", shards::maxBytes);
         node.telemetry().gauge("muster_shards_led", () -> runners.keySet().stream()
                 .filter(node::isLeader)
                 .count());

@@ -2,8 +2,10 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Host;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -22,11 +24,13 @@ final class ShardRunner {
     private final ShardId id;
     private final Map<String, Function<ShardTenure, PartWorker>> factories;
     private final ShardUpgrader upgrader;
+    private final Stalls stalls;
     private final Driver driver;
     private final ArrayDeque<Long> toWithdraw = new ArrayDeque<>();
     private volatile @Nullable Running running;
     private volatile boolean suspended;
     private volatile boolean left;
+    private boolean nearlyFull;
 
     private record Worker(PartWorker worker, Driver scans) {}
 
@@ -36,7 +40,9 @@ final class ShardRunner {
             Shards shards,
             ShardId id,
             Map<String, Function<ShardTenure, PartWorker>> factories,
-            ShardUpgrader upgrader) {
+            ShardUpgrader upgrader,
+            Stalls stalls) {
+        this.stalls = stalls;
         this.upgrader = upgrader;
         this.shards = shards;
         this.id = id;
@@ -103,12 +109,29 @@ final class ShardRunner {
             return begin(term) ? Duration.ZERO : Duration.ofMillis(50);
         }
         upgrader.step(now.tenure());
+        if (shards.awaitsUpgrade(id)) {
+            return Duration.ofMillis(50);
+        }
+        warnIfNearlyFull();
         for (var factory : factories.entrySet()) {
             if (!now.workers().containsKey(factory.getKey())) {
                 startWorker(now, factory.getKey(), factory.getValue().apply(now.tenure()));
             }
         }
         return Waits.min(now.relay().step(), WHILE_LEADING);
+    }
+
+    /** Warns at 80 % of the limit, and again only after the shard has been below 70 %. */
+    private void warnIfNearlyFull() {
+        long percent = 100 * shards.bytes(id) / shards.maxBytes();
+        if (percent >= 80 && !nearlyFull) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0869 " + id.name() + " holds " + percent + " % of muster.shard.max-bytes="
+                            + shards.maxBytes() + ", and refuses new work at 100 %: remove saved states and dead"
+                            + " letters, shorten the retention of workflows, or raise the limit");
+        }
+        nearlyFull = percent >= (nearlyFull ? 70 : 80);
     }
 
     private void startWorker(Running now, String part, PartWorker worker) {
@@ -144,7 +167,7 @@ final class ShardRunner {
         running = new Running(
                 tenure,
                 shards.startTimers(id),
-                new OutboxRelay(shards, id, driver::wake),
+                new OutboxRelay(shards, id, stalls, driver::wake),
                 new ConcurrentSkipListMap<>());
         if (suspended) {
             tenure.end();
@@ -156,6 +179,7 @@ final class ShardRunner {
         running = null;
         ended.tenure().end();
         ended.timers().stop();
+        ended.relay().stop();
         ended.workers().values().forEach(worker -> worker.scans().stop());
         if (ended.tenure().attempted()) {
             toWithdraw.add(ended.tenure().token());

@@ -6,6 +6,7 @@ import io.muster.service.internal.Counter;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The newest command level of the shards and their parts. */
     static final int LEVEL = 2;
 
+    /** Leaves room for a billion numbers in each second between two recoveries. */
+    private static final int NUMBER_BITS = 30;
+
+    private static final long DEFAULT_KEY_WINDOW = Duration.ofHours(24).toMillis();
+
     private final ShardId id;
     private final Tables tables = new Tables();
     private final PartTables own;
@@ -26,6 +32,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter shards;
     private final Counter upgradedTo;
     private final Counter maxBytes;
+    private final Counter keyWindow;
+    private final Counter recovery;
     private final Table<String, Attempts> attempts;
     private final Outbox outbox;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
@@ -47,6 +55,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.shards = own.counter("shards");
         this.upgradedTo = own.counter("level");
         this.maxBytes = own.counter("max-bytes");
+        this.keyWindow = own.counter("key-window");
+        this.recovery = own.counter("recovery");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
@@ -62,10 +72,16 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return LEVEL;
     }
 
-    /** A part's command is sent only after the shard has reached its level, so only the upgrade is ever withheld. */
+    /** A part's command is sent only after the shard has reached its level, so it is never withheld. */
     @Override
     public int level(ShardCommand command) {
-        return command instanceof ShardCommand.Upgrade ? LEVEL : 1;
+        return switch (command) {
+            case ShardCommand.Upgrade upgrade -> LEVEL;
+            case ShardCommand.RelayPiece piece -> 2;
+            case ShardCommand.SetKeyWindow window -> 2;
+            case ShardCommand.Relay relay when relay.afterGap() -> 2;
+            default -> 1;
+        };
     }
 
     /** Returns the level at which entries are applied now. */
@@ -76,6 +92,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     @Override
     public ShardReply apply(ShardCommand command, ApplyContext entry) {
         long now = entry.time().toEpochMilli();
+        noticeRecovery(entry);
         ShardReply reply =
                 switch (command) {
                     case ShardCommand.Run run ->
@@ -90,15 +107,38 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
                     case ShardCommand.Relay relay ->
                         outbox.receive(relay, now, letter -> run(letter.part(), letter.body(), entry));
+                    case ShardCommand.RelayPiece piece ->
+                        outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
+                    case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
                     case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
                     case ShardCommand.Hold hold -> done(() -> outbox.hold(hold.id(), now, hold.millis()));
                     case ShardCommand.Release release ->
                         outbox.release(release.id()) ? new ShardReply.Done(0) : new ShardReply.Stale();
                 };
+        // Again, because this entry may be the upgrade.
+        noticeRecovery(entry);
         for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
         }
         return reply;
+    }
+
+    /** Another shard may remember numbers that this one has drawn and lost, so they all continue far above those. */
+    private void noticeRecovery(ApplyContext entry) {
+        if (currentLevel() >= 2 && entry.recovery() > recovery.value()) {
+            recovery.set(entry.recovery());
+            parts.values().forEach(part -> part.recovered(entry));
+        }
+    }
+
+    /** Returns the number above which this shard draws all numbers that other shards see. */
+    private long numberFloor() {
+        return recovery.value() << NUMBER_BITS;
+    }
+
+    /** Returns the {@code muster.idempotency.window} of the latest leader in milliseconds. */
+    long keyWindow() {
+        return keyWindow.value() == 0 ? DEFAULT_KEY_WINDOW : keyWindow.value();
     }
 
     private static ShardReply done(Runnable change) {
@@ -165,6 +205,13 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return (int) shards.value();
     }
 
+    /** Returns the next letters for a target that has confirmed a number. */
+    ShardCommand.Relay batch(ShardId target, long confirmed, int maxBytes) {
+        long first = outbox.next(target, confirmed);
+        boolean afterGap = currentLevel() >= 2 && first != confirmed + 1;
+        return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), afterGap);
+    }
+
     Outbox outbox() {
         return outbox;
     }
@@ -206,6 +253,16 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             logic.tick(this);
         }
 
+        void recovered(ApplyContext current) {
+            entry = current;
+            logic.recovered(numberFloor(), this);
+        }
+
+        @Override
+        public long keyWindow() {
+            return ShardState.this.keyWindow();
+        }
+
         @Override
         public ApplyContext entry() {
             return Objects.requireNonNull(entry);
@@ -245,7 +302,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             if (target.equals(id)) {
                 toSelf.add(letter);
             } else {
-                outbox.post(target, letter);
+                outbox.post(target, letter, numberFloor());
                 entry().publish(Outbox.Notice.POSTED);
             }
         }

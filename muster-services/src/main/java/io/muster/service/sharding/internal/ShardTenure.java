@@ -40,6 +40,10 @@ final class ShardTenure {
         return id;
     }
 
+    long term() {
+        return term;
+    }
+
     long token() {
         return token;
     }

@@ -27,13 +27,20 @@ final class ShardUpgrader {
         this.warnAt = Waits.deadline(shards.node().host(), WARN_AFTER);
     }
 
-    /** Upgrades the shard of a tenure if it can, and tells the tenure the shard's level. */
+    /** Upgrades the shard of a tenure if it can, tells the tenure its level, and records what that level needs. */
     void step(ShardTenure tenure) {
         if (tenure.level() < ShardState.LEVEL) {
             if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL && allConfirm()) {
                 upgrade(tenure.id());
             }
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
+        }
+        long window = shards.node().config().sessions().idempotencyWindow().toMillis();
+        if (tenure.level() >= 2 && window > 0 && shards.local(tenure.id(), ShardState::keyWindow) != window) {
+            shards.call(
+                    tenure.id(),
+                    new ShardCommand.SetKeyWindow(window),
+                    shards.options().withForward(false));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.ApplyContext;
 import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
@@ -44,7 +45,13 @@ final class Shards {
     private static final ShardQuery<Boolean, Long> BYTES =
             ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> state.bytes());
 
+    private static final ShardQuery<Boolean, Integer> LEVEL =
+            ShardQuery.ofState("shard", "level", Boolean.class, Integer.class, (state, none) -> state.currentLevel());
+    private static final Duration UPGRADE_AFTER_RECOVERY = Duration.ofSeconds(10);
+
     private final MusterNode node;
+    private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
+    private final Set<ShardId> upgraded = ConcurrentHashMap.newKeySet();
     private final ShardLayout layout;
     private final long maxBytes;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
@@ -75,6 +82,7 @@ final class Shards {
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         queries.serve(BYTES);
+        queries.serve(LEVEL);
     }
 
     boolean stopping() {
@@ -115,6 +123,40 @@ final class Shards {
         } catch (GroupException dropped) {
             return fallback;
         }
+    }
+
+    /** Returns the command level of a shard, or 1 if that is not known. */
+    int level(ShardId id) {
+        if (upgraded.contains(id)) {
+            return ShardState.LEVEL;
+        }
+        int level;
+        try {
+            level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, Duration.ZERO));
+        } catch (ServiceException oldOrAbsentLeader) {
+            return 1;
+        }
+        if (level == ShardState.LEVEL) {
+            upgraded.add(id);
+        }
+        return level;
+    }
+
+    /**
+     * Returns whether work should wait, because a recovered shard of command level 1 can number letters that its
+     * targets take for repetitions. The wait is short, because a member may run an older release.
+     */
+    boolean awaitsUpgrade(ShardId id) {
+        if (peek(id, ShardState::currentLevel, 2) >= 2 || !recovered(id)) {
+            return false;
+        }
+        long deadline =
+                upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_AFTER_RECOVERY));
+        return Waits.left(node.host(), deadline).isPositive();
+    }
+
+    private boolean recovered(ShardId id) {
+        return ApplyContext.recoveryOf(node.glance(id.name()).term()) > 0;
     }
 
     /** Returns whether a shard has room for more. A size from another node that leaves room is reused for a second. */
@@ -309,6 +351,10 @@ final class Shards {
         while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
             Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
         }
+        while (layout.of(group).stream().anyMatch(this::delaysCallers)
+                && Waits.left(node.host(), deadline).isPositive()) {
+            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+        }
         int recorded = recorded(group);
         if (recorded == 0) {
             throw new ServiceException(
@@ -327,6 +373,14 @@ final class Shards {
                             + recorded + ": set " + key + "=" + recorded + " and restart the node");
         }
         verified.add(group);
+    }
+
+    private boolean delaysCallers(ShardId id) {
+        try {
+            return awaitsUpgrade(id);
+        } catch (NotReadyException replaying) {
+            return recovered(id);
+        }
     }
 
     /** Returns the estimated size of a shard on this node, 0 if it holds none. */

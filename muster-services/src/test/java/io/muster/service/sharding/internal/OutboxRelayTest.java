@@ -1,9 +1,11 @@
 package io.muster.service.sharding.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.Stalls;
 import io.muster.service.sharding.internal.ShardsTest.Command;
 import io.muster.service.sharding.internal.ShardsTest.Notes;
 import io.muster.testing.SimNodes;
@@ -46,7 +48,9 @@ class OutboxRelayTest {
                 shards.add(id, state, handlers.get(id.name()));
                 sim.leader(id.name());
             });
-            OutboxRelay relay = new OutboxRelay(shards, SOURCE, () -> {});
+            Stalls stalls = new Stalls();
+            stalls.start(sim.node("n1"));
+            OutboxRelay relay = new OutboxRelay(shards, SOURCE, stalls, () -> {});
             shards.call(TARGET, new ShardCommand.Hold("backup", 60_000), shards.options());
             shards.call(
                     SOURCE,
@@ -55,11 +59,18 @@ class OutboxRelayTest {
 
             relayForASecond(sim, relay);
             assertEquals(1, states.get(SOURCE).outbox().size());
+            assertEquals(List.of(), stalls.reported());
+            for (int i = 0; i < 20; i++) {
+                relayForASecond(sim, relay);
+            }
+            assertTrue(stalls.reported().getFirst().contains("from muster-shard-0 to muster-shard-1"));
+            assertEquals(1, sim.node("n1").metrics().get("muster_relays_stalled"));
 
             shards.call(TARGET, new ShardCommand.Release("backup"), shards.options());
             relayForASecond(sim, relay);
             assertEquals(List.of(10L), states.get(TARGET).logic(PART).all());
             assertEquals(0, states.get(SOURCE).outbox().size());
+            assertEquals(List.of(), stalls.reported());
         }
     }
 }

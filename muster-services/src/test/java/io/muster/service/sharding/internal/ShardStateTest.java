@@ -3,8 +3,10 @@ package io.muster.service.sharding.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.service.LogEntry;
+import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardsTest.Command;
 import io.muster.service.sharding.internal.ShardsTest.Notes;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,7 @@ class ShardStateTest {
     }
 
     private ShardReply relayAfter(long number) {
-        return target.apply(source.outbox().batch(SOURCE, TARGET, number), ENTRY);
+        return target.apply(source.batch(TARGET, number, 1000), ENTRY);
     }
 
     private List<Long> received() {
@@ -72,6 +74,54 @@ class ShardStateTest {
         post(10, 20);
         assertEquals(new ShardReply.Done(0), relayAfter(1));
         assertEquals(List.of(), received());
+    }
+
+    @Test
+    void aSourceThatARecoveryHasRewoundNumbersItsLettersAboveThoseItHasLost() {
+        post(10, 20);
+        relayAfter(0);
+        ShardState rewound = new ShardState(SOURCE, List.of(PART));
+        LogEntry recovered = new LogEntry(1L << 50, ENTRY.time());
+        rewound.apply(run(0, new Command.Forward(TARGET, 10)), ENTRY);
+        rewound.apply(new ShardCommand.Upgrade(2), recovered);
+        rewound.apply(run(0, new Command.Forward(TARGET, 30)), recovered);
+
+        assertEquals(new ShardReply.Done(2), target.apply(rewound.batch(TARGET, 0, 1000), recovered));
+        rewound.apply(new ShardCommand.Relayed(TARGET, 2), recovered);
+        target.apply(rewound.batch(TARGET, 2, 1000), recovered);
+        assertEquals(List.of(10L, 20L, 30L), received());
+    }
+
+    @Test
+    void aTargetThatARecoveryHasRewoundDoesNotWaitForTheLettersItHasLost() {
+        source.apply(new ShardCommand.Upgrade(2), ENTRY);
+        post(10, 20, 30);
+        source.apply(new ShardCommand.Relayed(TARGET, 2), ENTRY);
+        assertEquals(new ShardReply.Done(3), relayAfter(0));
+        assertEquals(List.of(30L), received());
+    }
+
+    @Test
+    void aLetterInPiecesIsDeliveredOnceWhateverIsRepeated() {
+        post(10);
+        Outbox.Letter letter = source.batch(TARGET, 0, 1000).letters().getFirst();
+        int size = letter.body().size();
+        assertEquals(new ShardReply.Stale(), target.apply(piece(letter, 2, size), ENTRY));
+        for (int round = 0; round < 2; round++) {
+            target.apply(piece(letter, 0, 2), ENTRY);
+            target.apply(piece(letter, 0, 2), ENTRY);
+            assertEquals(new ShardReply.Done(1), target.apply(piece(letter, 2, size), ENTRY));
+        }
+        assertEquals(List.of(10L), received());
+    }
+
+    private static ShardCommand piece(Outbox.Letter letter, int from, int to) {
+        Bytes body = Bytes.of(Arrays.copyOfRange(letter.body().array(), from, to));
+        List<Outbox.Letter> letters = List.of(new Outbox.Letter(letter.part(), body));
+        return new ShardCommand.RelayPiece(
+                new ShardCommand.Relay(SOURCE, 1, letters, false),
+                from,
+                letter.body().size());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.ServiceCluster;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Table;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
@@ -65,19 +66,25 @@ class ShardsTest {
     private final Map<String, String> properties = new TreeMap<>(
             Map.of("muster.shards", "3", "muster.election-timeout", "1s", "muster.heartbeat-interval", "250ms"));
 
+    private final Map<String, Stalls> stallsOf = new TreeMap<>();
+
     private SimNodes start(long seed) {
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(3)
                 .groups(id -> {
+                    Stalls stalls = new Stalls();
+                    stallsOf.put(id, stalls);
                     modules.put(
                             id,
                             new ShardModule(
                                     MusterConfig.read(properties::get, properties.keySet())
                                             .orThrow(),
-                                    List.of(PART)));
+                                    List.of(PART),
+                                    stalls));
                     return modules.get(id).handlers();
                 })
                 .onStart(node -> {
+                    stallsOf.get(node.id()).start(node);
                     modules.get(node.id()).start(node);
                     modules.get(node.id()).lead(PART, leader -> {
                         leaders.put(leader.shard(), leader);

@@ -1,0 +1,71 @@
+package io.muster.service.internal;
+
+import io.muster.Host;
+import io.muster.MusterNode;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The relays of one node that have work and make no progress. It reports them in the log, in health data and in a
+ * metric. This class is thread-safe.
+ */
+public final class Stalls {
+    /** An election or a backup holds a relay up for less than this. */
+    private static final Duration TOLERATED = Duration.ofSeconds(15);
+
+    private static final Duration LOG_EVERY = Duration.ofMinutes(5);
+    private static final int REASON_MAX = 300;
+
+    private final Map<String, Stall> stalls = new TreeMap<>();
+    private volatile @Nullable Host host;
+
+    private record Stall(String reason, boolean reported, long nextLog) {}
+
+    /** Sets the node's clock, and registers the metric. */
+    public void start(MusterNode node) {
+        host = node.host();
+        node.telemetry().gauge("muster_relays_stalled", () -> reported().size());
+    }
+
+    /**
+     * Records that a relay's attempt has failed. It is reported once it has failed for some time without a {@link
+     * #clear}.
+     *
+     * @param relay the relay, as a phrase such as "the relay from a to b"
+     */
+    public synchronized void failed(String relay, String reason) {
+        Host clock = Objects.requireNonNull(host, "the node has not started");
+        String shown = Names.shown(reason, REASON_MAX);
+        Stall known = stalls.get(relay);
+        if (known == null) {
+            stalls.put(relay, new Stall(shown, false, Waits.deadline(clock, TOLERATED)));
+        } else if (Waits.left(clock, known.nextLog()).isPositive()) {
+            stalls.put(relay, new Stall(shown, known.reported(), known.nextLog()));
+        } else {
+            stalls.put(relay, new Stall(shown, true, Waits.deadline(clock, LOG_EVERY)));
+            Driver.LOG.log(Level.WARNING, describe(relay, shown));
+        }
+    }
+
+    /** Records that a relay has made progress, has no work, or no longer runs on this node. */
+    public synchronized void clear(String relay) {
+        stalls.remove(relay);
+    }
+
+    /** Returns a message for each relay that is stalled now. */
+    public synchronized List<String> reported() {
+        return stalls.entrySet().stream()
+                .filter(stall -> stall.getValue().reported())
+                .map(stall -> describe(stall.getKey(), stall.getValue().reason()))
+                .toList();
+    }
+
+    private static String describe(String relay, String reason) {
+        return "MUSTER-0868 " + relay + " makes no progress, and keeps its messages: " + reason;
+    }
+}
