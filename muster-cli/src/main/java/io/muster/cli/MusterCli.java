@@ -66,6 +66,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new PlacementVerbs(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
+                .addSubcommand(new EntityVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         line.getCommandSpec()
                 .version("muster "

@@ -93,6 +93,7 @@ final class ActivityHost implements DynamicActivity {
                 case SqlSteps.Stalled stalled ->
                     throw ApplicationFailure.newFailure(
                             "the database, for activity '" + name + "': " + stalled.reason(), STALLED);
+                case SqlSteps.Foreign foreign -> throw new IllegalStateException(foreign.reason());
                 case SqlSteps.Fenced fenced -> throw new IllegalStateException("a step without a token was fenced");
             };
         } catch (InterruptedException e) {

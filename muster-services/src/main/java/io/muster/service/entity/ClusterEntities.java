@@ -72,4 +72,29 @@ public interface ClusterEntities {
      * @return false if there is no such message in this state
      */
     boolean drop(String messageId, StoredMessage.State state);
+
+    /**
+     * Returns the largest saved states of all types, the largest first.
+     *
+     * @param shard the name of one shard, such as {@code muster-shard-3}, or the empty string for all
+     * @param limit 1 to 1,000
+     * @return the states
+     * @throws IllegalArgumentException if the limit or the shard is not valid
+     */
+    default List<SavedState> largestStates(String shard, int limit) {
+        throw new UnsupportedOperationException("this implementation does not list states");
+    }
+
+    /**
+     * Deletes the saved state of an entity without running its code. This also works in a full shard, and for a type
+     * that the application no longer has. The next call gets a new instance.
+     *
+     * @param type the name of the entity type
+     * @param id the id of the entity
+     * @return false if the entity has no saved state
+     * @throws ServiceException if a stored call of the entity is due or running, or a member runs an older release
+     */
+    default boolean deleteState(String type, String id) {
+        throw new UnsupportedOperationException("this implementation does not delete states");
+    }
 }

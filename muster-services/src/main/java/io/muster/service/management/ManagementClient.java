@@ -4,6 +4,7 @@ import io.muster.Backup;
 import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.Outcome;
+import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
@@ -328,6 +329,16 @@ public final class ManagementClient implements AutoCloseable {
     /** Returns up to 1,000 dead letters that follow a message id, or the empty string. */
     public List<StoredMessage> deadLetters(String after) {
         return endpoints.list(StoredMessage.class, "dead-letters", "after", after, "limit", 1000);
+    }
+
+    /** Returns the largest saved states of entities in one shard, or in all for the empty string. */
+    public List<SavedState> largestStates(String shard, int limit) {
+        return endpoints.list(SavedState.class, "entities/states", "shard", shard, "limit", limit);
+    }
+
+    /** Deletes the saved state of an entity. */
+    public void deleteState(String type, String id) {
+        endpoints.post("entities/delete-state", "type", type, "id", id);
     }
 
     /** Delivers a dead letter again. */

@@ -5,6 +5,7 @@ import io.muster.service.entity.OnIdle;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ final class Activation {
     boolean mailboxFirst;
     long usedAt;
 
+    private final AtomicBoolean outdated = new AtomicBoolean();
     private final Address address;
     private final EntityModel model;
     private final AtomicReferenceArray<@Nullable Object> objects;
@@ -81,6 +84,9 @@ final class Activation {
 
     @Nullable
     Object invoke(RpcMethod method, Bytes arguments) throws Exception {
+        if (outdated.getAndSet(false)) {
+            reset();
+        }
         return invoke(
                 method.method(), object(method.component()), method.arguments().decode(arguments.array()));
     }
@@ -90,12 +96,10 @@ final class Activation {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            // The simulator's crash is an Error that must pass; any other counts as a failure of the call.
-            if (e.getCause() instanceof Error error
-                    && error.getClass().getName().startsWith("io.muster.testing.")) {
-                throw error;
-            }
-            throw e.getCause() instanceof Exception failure ? failure : e;
+            // An error counts as a failure of the call.
+            throw UserFailures.unlessCrash(Objects.requireNonNull(e.getCause())) instanceof Exception failure
+                    ? failure
+                    : e;
         }
     }
 
@@ -130,6 +134,11 @@ final class Activation {
         return may;
     }
 
+    /** Makes the next call end the objects and create new ones. */
+    void outdate() {
+        outdated.set(true);
+    }
+
     /** Ends the objects; the next call creates new ones. */
     void reset() {
         for (int i = 0; i < objects.length(); i++) {
@@ -143,8 +152,8 @@ final class Activation {
     private void dispose(Object object) {
         try {
             type().container().dispose(object);
-        } catch (Exception e) {
-            Driver.LOG.log(Level.WARNING, address + " failed while it was closed", e);
+        } catch (Throwable e) {
+            Driver.LOG.log(Level.WARNING, address + " failed while it was closed", UserFailures.unlessCrash(e));
         }
     }
 

@@ -3,12 +3,15 @@ package io.muster.service.entity.internal;
 import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
+import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.ShardLeader;
 import java.lang.System.Logger.Level;
@@ -64,7 +67,10 @@ final class Delivery implements Activation.Job {
         try {
             record(outcome);
         } catch (CommandRejectedException tooLarge) {
-            record(failed(tooLarge));
+            record(
+                    outcome instanceof InboxCommand.Failed failed
+                            ? new InboxCommand.Failed(failed.id(), Names.shown(failed.failure(), 150), failed.backoff())
+                            : failed(tooLarge));
         }
     }
 
@@ -90,8 +96,24 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand.Done invoke(Turn turn) throws Exception {
-        return turn.done(
-                method.encodeResult(entity.invoke(method, message.call().arguments())));
+        return withNested(
+                turn.done(
+                        method.encodeResult(entity.invoke(method, message.call().arguments()))),
+                turn);
+    }
+
+    /** The outcome matters more than the early removal of replies, so their ids are added only if they fit. */
+    private InboxCommand.Done withNested(InboxCommand.Done done, @Nullable Turn turn) {
+        List<String> nested = turn == null ? null : turn.nested();
+        if (nested == null) {
+            return done;
+        }
+        try {
+            leader.requireFits(done.withNested(nested));
+            return done.withNested(nested);
+        } catch (CommandRejectedException tooLarge) {
+            return done;
+        }
     }
 
     private InboxCommand plain() throws InterruptedException {
@@ -106,12 +128,16 @@ final class Delivery implements Activation.Job {
                 leader.shard().name(),
                 leader.token(),
                 SQL_PREFIX + message.id(),
-                MusterConfig.duration(method.rpc().sqlTimeout()));
+                MusterConfig.duration(method.rpc().sqlTimeout()),
+                operation());
         while (true) {
             Turn turn = newTurn();
             SqlSteps.Result result = worker.sql().run(step, connection -> {
                 turn.lend(connection);
-                return Bytes.of(codec.encode(turn.run(() -> invoke(turn))));
+                InboxCommand.Done done = turn.run(() -> invoke(turn));
+                // Before the commit, because SQL whose outcome the log refuses must not take effect.
+                leader.requireFits(done);
+                return Bytes.of(codec.encode(done));
             });
             if (result instanceof SqlSteps.Committed committed) {
                 return Objects.requireNonNull(codec.decode(committed.result().array()));
@@ -119,9 +145,22 @@ final class Delivery implements Activation.Job {
             if (result instanceof SqlSteps.Failed failed) {
                 return threw(failed.cause());
             }
+            if (result instanceof SqlSteps.Foreign foreign) {
+                return new InboxCommand.Failed(message.id(), foreign.reason(), -1);
+            }
             worker.count(entity, "stalled");
             leader.node().host().sleep(Driver.IDLE);
         }
+    }
+
+    private SqlOperation operation() {
+        Address to = entity.address();
+        return new SqlOperation(
+                SqlOperation.digest(to.type() + '\0' + to.id() + '\0' + method.name()),
+                SqlOperation.digest(message.call().arguments(), leader.read(inboxes -> inboxes.state(to))),
+                0,
+                leader.recovery(),
+                leader.level() < 2 ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED);
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
@@ -130,7 +169,10 @@ final class Delivery implements Activation.Job {
             throw new InterruptedException();
         }
         return method.declares(thrown)
-                ? new InboxCommand.Done(message.id(), Replies.Kind.THREW, method.encodeFailure(thrown), null, List.of())
+                ? withNested(
+                        new InboxCommand.Done(
+                                message.id(), Replies.Kind.THREW, method.encodeFailure(thrown), null, List.of()),
+                        lastTurn)
                 : failed(
                         thrown instanceof InvocationTargetException && thrown.getCause() != null
                                 ? thrown.getCause()
@@ -152,7 +194,8 @@ final class Delivery implements Activation.Job {
         boolean dead = delivery >= entity.type().maxDeliveries() || wouldRepeatCycle(thrown);
         Activation.Waiting resumed = dead || lastTurn == null ? null : lastTurn.timedOutWait();
         worker.change(() -> entity.resumedWait = resumed);
-        return new InboxCommand.Failed(message.id(), Names.shown(thrown.toString(), 500), dead ? -1 : backoff);
+        return new InboxCommand.Failed(
+                message.id(), Names.shown(UserFailures.describe(thrown), 500), dead ? -1 : backoff);
     }
 
     /** An entity that waits for this message, or for one behind it, would still wait at the next delivery. */

@@ -5,6 +5,7 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -209,9 +210,11 @@ final class DirectCalls {
         worker.change(() -> stream.entity().openStreams--);
         try {
             stream.source().close();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             Driver.LOG.log(
-                    Level.WARNING, "a stream of " + stream.entity().address() + " failed while it was closed", e);
+                    Level.WARNING,
+                    "a stream of " + stream.entity().address() + " failed while it was closed",
+                    UserFailures.unlessCrash(e));
         }
     }
 

@@ -44,6 +44,8 @@ public final class EntityModule implements ServiceModule {
         PartClient<Inboxes, InboxCommand, Inboxes.Receipt> client = shards.client(Inboxes.PART);
         client.serve(InboxQueries.MESSAGES);
         client.serve(InboxQueries.ENDING);
+        client.serve(InboxQueries.RELIEF);
+        client.serve(InboxQueries.LARGEST_STATES);
         EntityRegistry registry = new EntityRegistry();
         service = new EntityService(client, registry);
         shards.lead(Inboxes.PART, leader -> {

@@ -6,6 +6,7 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.EntityType;
+import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -95,9 +97,7 @@ final class EntityService implements ClusterEntities {
 
     @Override
     public List<StoredMessage> messages(StoredMessage.State state, String after, int limit) {
-        if (limit < 1 || limit > PAGE_MAX) {
-            throw new IllegalArgumentException("a page of " + limit + " messages: use 1 to " + PAGE_MAX);
-        }
+        checkLimit(limit, "messages");
         ShardId from = after.isEmpty()
                 ? null
                 : MessageIds.shard(after)
@@ -110,6 +110,60 @@ final class EntityService implements ClusterEntities {
             }
         }
         return page;
+    }
+
+    private static void checkLimit(int limit, String what) {
+        if (limit < 1 || limit > PAGE_MAX) {
+            throw new IllegalArgumentException("a page of " + limit + " " + what + ": use 1 to " + PAGE_MAX);
+        }
+    }
+
+    @Override
+    public List<SavedState> largestStates(String shard, int limit) {
+        checkLimit(limit, "states");
+        List<ShardId> wanted = shards.layout().all().stream()
+                .filter(id -> shard.isEmpty() || id.name().equals(shard))
+                .toList();
+        if (wanted.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "there is no shard '" + Names.shown(shard, 60) + "': use a name such as muster-shard-0");
+        }
+        return wanted.stream()
+                .flatMap(id -> Objects.requireNonNull(
+                                shards.read(id, Consistency.LINEARIZABLE, InboxQueries.LARGEST_STATES, limit))
+                        .sizes()
+                        .stream()
+                        .map(size -> new SavedState(size.of().type(), size.of().id(), id.name(), size.bytes())))
+                .sorted(Comparator.comparingInt(SavedState::bytes).reversed())
+                .limit(limit)
+                .toList();
+    }
+
+    /** Looks in every shard group, because the type may be unknown or may have changed its group. */
+    @Override
+    public boolean deleteState(String type, String id) {
+        Address address =
+                new Address(Names.check("type of entities", type), Names.check("member of '" + type + "'", id));
+        boolean deleted = false;
+        for (String group : shards.layout().groups()) {
+            ShardId shard = shards.layout().locate(group, type, id);
+            shards.verify(group);
+            if (shards.level(shard) < 2) {
+                throw new ServiceException(
+                        "MUSTER-0871",
+                        ServiceException.Reason.UNAVAILABLE,
+                        shard.name() + " cannot delete a state until all members run this release: upgrade them");
+            }
+            Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
+            if (receipt.equals(Inboxes.BUSY)) {
+                throw new ServiceException(
+                        "MUSTER-0872",
+                        ServiceException.Reason.CONFLICT,
+                        address + " has a stored call that could save its state again: wait for that call, or drop it");
+            }
+            deleted |= receipt.position() != 0;
+        }
+        return deleted;
     }
 
     private List<StoredMessage> list(

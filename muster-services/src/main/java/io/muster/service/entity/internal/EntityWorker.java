@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -110,6 +111,10 @@ final class EntityWorker implements PartWorker {
 
     @Override
     public void notice(Object notice) {
+        if (notice instanceof Inboxes.StateDeleted deleted) {
+            change(() -> Optional.ofNullable(find(deleted.of())).ifPresent(Activation::outdate));
+            return;
+        }
         Address address = (Address) notice;
         EntityModel model = registry.find(address.type());
         change(() -> {

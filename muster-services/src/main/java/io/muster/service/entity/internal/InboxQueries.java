@@ -4,6 +4,7 @@ import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.entity.internal.inbox.SavedStates;
 import io.muster.service.sharding.internal.ShardQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,33 @@ final class InboxQueries {
     /** How a stored call has ended: as a dead letter, with a reply, or with neither if the reply is gone. */
     record Ending(Inboxes.@Nullable Message dead, Replies.@Nullable Reply reply) {}
 
+    /** A call that a full shard is asked to admit, at the caller's time of day. */
+    record Candidate(Address to, String method, long now) {}
+
+    /** What a call can do for a full shard. */
+    enum Relief {
+        /** Nothing, because its entity has no state. */
+        NONE,
+        /** Its entity has a state, but its method has freed no space lately, or other calls are waiting. */
+        UNLIKELY,
+        POSSIBLE
+    }
+
+    record Sizes(List<SavedStates.Size> sizes) {}
+
+    /** The calls that a full shard holds at most, before it refuses even those that may free space. */
+    private static final int BACKLOG_MAX = 1000;
+
+    static final ShardQuery<Candidate, Relief> RELIEF =
+            ShardQuery.of(Inboxes.PART, "relief", Candidate.class, Relief.class, InboxQueries::relief);
+
+    static final ShardQuery<Integer, Sizes> LARGEST_STATES = ShardQuery.of(
+            Inboxes.PART,
+            "largest-states",
+            Integer.class,
+            Sizes.class,
+            (inboxes, limit) -> new Sizes(inboxes.states().largest(limit)));
+
     static final ShardQuery<Page, Messages> MESSAGES = ShardQuery.of(
             Inboxes.PART,
             "messages",
@@ -39,6 +67,17 @@ final class InboxQueries {
             .wokenBy(Inboxes.Receipt::id);
 
     private InboxQueries() {}
+
+    private static Relief relief(Inboxes inboxes, Candidate call) {
+        if (inboxes.state(call.to()).size() == 0) {
+            return Relief.NONE;
+        }
+        return inboxes.first(call.to()) == null
+                        && inboxes.count(StoredMessage.State.QUEUED) < BACKLOG_MAX
+                        && inboxes.states().mayFree(call.to().type(), call.method(), call.now())
+                ? Relief.POSSIBLE
+                : Relief.UNLIKELY;
+    }
 
     private static @Nullable Ending ending(Inboxes inboxes, Inboxes.Receipt receipt) {
         Inboxes.Message message = inboxes.message(receipt.id());

@@ -7,6 +7,7 @@ import io.muster.service.entity.internal.NestedRequest.Standing;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import java.lang.System.Logger.Level;
@@ -48,7 +49,7 @@ final class NestedWait {
     static boolean reportsCycle(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
-                .map(Throwable::toString)
+                .map(UserFailures::describe)
                 .anyMatch(text -> text.contains(WITHDRAWN) || text.contains(BEGUN));
     }
 

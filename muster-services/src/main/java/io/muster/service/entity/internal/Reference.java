@@ -5,6 +5,7 @@ import io.muster.WriteOptions;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
@@ -148,7 +149,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                         method.name(),
                         recorded.arguments(),
                         callers,
-                        tell ? 0 : service.stored().keepReply(key)),
+                        tell ? 0 : key == null ? Replies.BRIEFLY : Replies.FOR_KEY_WINDOW),
                 options.delay(),
                 options.notBefore());
         if (tell && key == null && turn != null && turn.message() != null) {
@@ -159,7 +160,12 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                 ? service.stored()
                         .store(shard, enqueue, key, "", options.timeout())
                         .id()
-                : service.stored().call(shard, enqueue, key, method, options.timeout());
+                : service.stored().call(shard, enqueue, key, method, options.timeout(), id -> {
+                    // The reply under the caller's own key must outlive this method.
+                    if (turn != null && options.key() == null) {
+                        turn.called(id);
+                    }
+                });
     }
 
     private void check(RpcMethod method, boolean fromEntity, List<Address> callers) {

@@ -11,6 +11,7 @@ import io.muster.codec.UnknownFailure;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +77,12 @@ record RpcMethod(
     }
 
     Bytes encodeFailure(Throwable thrown) {
-        byte[] bytes = failures.encode(thrown);
-        return Bytes.of(
-                bytes.length <= BYTES_MAX
-                        ? bytes
-                        : failures.encode(new IllegalStateException(Names.shown(thrown.toString(), 1000))));
+        try {
+            return bounded(failures.encode(thrown), "exception", name);
+        } catch (RuntimeException | LinkageError | StackOverflowError unencodable) {
+            return Bytes.of(
+                    failures.encode(new IllegalStateException(Names.shown(UserFailures.describe(thrown), 1000))));
+        }
     }
 
     Throwable decodeFailure(Bytes bytes) {

@@ -1,8 +1,10 @@
 package io.muster.service.entity.internal;
 
+import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
+import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.entity.DeadLetterException;
@@ -19,34 +21,38 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores persisted calls, and waits for their replies wherever the shard is. */
 final class StoredClient {
+    /** Beyond its reserve, a full shard admits only calls with smaller arguments. */
+    private static final int SMALL_ARGUMENTS = 1024;
+
     private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
 
     StoredClient(PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards) {
         this.shards = shards;
     }
 
-    /** Returns how long the reply to a call is kept. With a key that is as long as a repetition is recognized. */
-    long keepReply(@Nullable String key) {
-        return Replies.BRIEFLY
-                + (key == null
-                        ? 0
-                        : shards.node().config().sessions().idempotencyWindow().toMillis());
-    }
-
-    /** Stores a call and returns its result. */
+    /** Stores a call, reports the id of its message, and returns its result. */
     @Nullable
-    Object call(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, RpcMethod method, Duration timeout)
+    Object call(
+            ShardId shard,
+            InboxCommand.Enqueue enqueue,
+            @Nullable String key,
+            RpcMethod method,
+            Duration timeout,
+            Consumer<String> onStored)
             throws Throwable {
         Host host = shards.node().host();
         long deadline = Waits.deadline(host, timeout);
         String replaced = "";
         while (true) {
             Inboxes.Receipt receipt = store(shard, enqueue, key, replaced, timeout);
+            onStored.accept(receipt.id());
             Object found = await(shard, enqueue.call().to(), receipt, Waits.left(host, deadline));
             if (!withdrawn(found)) {
                 return result(found, receipt, method);
@@ -65,19 +71,70 @@ final class StoredClient {
     /** Stores a call. The suffix of the key is empty unless the call replaces a withdrawn one. */
     Inboxes.Receipt store(
             ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, String suffix, Duration timeout) {
-        shards.checkRoom(
-                shard, (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size());
-        try {
-            return shards.call(
-                    shard,
-                    enqueue,
-                    WriteOptions.of(timeout)
-                            .withIdempotencyKey(
-                                    key == null ? null : scoped(enqueue.call().to(), key + suffix)));
-        } catch (IdempotencyConflictException e) {
-            throw new IdempotencyConflictException(
-                    String.valueOf(key), e.commandId().orElseThrow());
+        admit(shard, enqueue);
+        WriteOptions options = WriteOptions.of(timeout)
+                .withIdempotencyKey(key == null ? null : scoped(enqueue.call().to(), key + suffix));
+        IdempotencyConflictException conflict = null;
+        for (InboxCommand.Enqueue form : forms(shard, enqueue)) {
+            try {
+                return shards.call(shard, form, options);
+            } catch (IdempotencyConflictException e) {
+                conflict = e;
+            }
         }
+        throw new IdempotencyConflictException(
+                String.valueOf(key),
+                Objects.requireNonNull(conflict).commandId().orElseThrow());
+    }
+
+    /**
+     * Returns the forms in which a call may have been stored under its key, first the one for a new call. At command
+     * level 1 a call carries the idempotency window of its node.
+     */
+    private List<InboxCommand.Enqueue> forms(ShardId shard, InboxCommand.Enqueue enqueue) {
+        InboxCommand.Call call = enqueue.call();
+        long keep = Replies.BRIEFLY
+                + shards.node().config().sessions().idempotencyWindow().toMillis();
+        if (call.keepReply() != Replies.FOR_KEY_WINDOW || keep == Replies.FOR_KEY_WINDOW) {
+            return List.of(enqueue);
+        }
+        InboxCommand.Enqueue withWindow = new InboxCommand.Enqueue(
+                enqueue.id(),
+                new InboxCommand.Call(call.to(), call.method(), call.arguments(), call.callers(), keep),
+                enqueue.delay(),
+                enqueue.notBefore());
+        return shards.level(shard) >= 2 ? List.of(enqueue, withWindow) : List.of(withWindow, enqueue);
+    }
+
+    private void admit(ShardId shard, InboxCommand.Enqueue enqueue) {
+        long bytes = (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size();
+        try {
+            shards.checkRoom(shard, bytes);
+        } catch (OverloadedException full) {
+            if (enqueue.delay() > 0 || enqueue.notBefore() > 0 || !mayPassLimit(shard, enqueue.call(), bytes)) {
+                throw full;
+            }
+        }
+    }
+
+    /** A full shard still admits the calls that let accepted work finish, and those that may free space. */
+    private boolean mayPassLimit(ShardId shard, InboxCommand.Call call, long bytes) {
+        boolean reserve = shards.hasReserve(shard, bytes);
+        Turn turn = Turn.current();
+        if (turn != null && turn.message() != null && (reserve || turn.shard().equals(shard))) {
+            return true;
+        }
+        if (shards.level(shard) < 2) {
+            return false;
+        }
+        InboxQueries.Candidate candidate = new InboxQueries.Candidate(
+                call.to(), call.method(), shards.node().host().clock().millis());
+        return switch (Objects.requireNonNull(
+                shards.read(shard, Consistency.LINEARIZABLE, InboxQueries.RELIEF, candidate))) {
+            case NONE -> false;
+            case UNLIKELY -> reserve;
+            case POSSIBLE -> reserve || call.arguments().size() <= SMALL_ARGUMENTS;
+        };
     }
 
     /** A key belongs to its entity; otherwise a conflict would depend on which entities share a shard. */

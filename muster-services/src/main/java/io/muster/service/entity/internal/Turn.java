@@ -6,6 +6,7 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.sharding.internal.ShardId;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Turn {
     private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
     private static final int TELLS_MAX = 1000;
+    private static final int NESTED_MAX = 10_000;
     private static final int TELL_BYTES_MAX = 4 << 20;
 
     private final EntityWorker worker;
@@ -31,6 +33,7 @@ final class Turn {
     private final List<Address> callers;
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
+    private final List<String> nested = new ArrayList<>();
     private @Nullable Bytes saved;
     private @Nullable Connection connection;
     private long tellBytes;
@@ -72,13 +75,17 @@ final class Turn {
     <R> Ending<R> attempt(Callable<R> code) {
         try {
             return new Ending<>(run(code), null);
-        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
-            return new Ending<>(null, e);
+        } catch (Throwable e) {
+            return new Ending<>(null, UserFailures.unlessCrash(e));
         }
     }
 
     Address address() {
         return entity.address();
+    }
+
+    ShardId shard() {
+        return worker.leader().shard();
     }
 
     long token() {
@@ -158,6 +165,19 @@ final class Turn {
     @Nullable
     String nextKey(Address to, String method) {
         return message == null ? null : message.id() + "/" + method + "/" + calls.merge(to + method, 1, Integer::sum);
+    }
+
+    /** Notes a call under a key from {@link #nextKey}. Its reply is dropped when this message has ended. */
+    void called(String messageId) {
+        if (message != null && nested.size() < NESTED_MAX) {
+            nested.add(messageId);
+        }
+    }
+
+    /** Returns the noted calls, or null if there is none or the shard cannot drop their replies yet. */
+    @Nullable
+    List<String> nested() {
+        return nested.isEmpty() || worker.leader().level() < 2 ? null : List.copyOf(nested);
     }
 
     /** Adds a tell to the result of this persisted method, and returns its id. */

@@ -36,6 +36,9 @@ final class EffectTables {
     private final Connection connection;
     private final boolean postgres;
 
+    /** A committed row of {@code muster_effect}. */
+    record Effect(Bytes result, long created) {}
+
     private record Row(long created, String key) {}
 
     EffectTables(Connection connection) throws SQLException {
@@ -152,20 +155,20 @@ final class EffectTables {
         }
     }
 
-    /** Inserts the row of a step and returns null, or returns the result of the attempt that has committed it. */
+    /** Inserts the row of a step and returns null, or returns the row that an attempt has committed. */
     @Nullable
-    Bytes claim(String key, String shard, long now) throws SQLException {
+    Effect claim(String key, String shard, long now) throws SQLException {
         if (insert("insert into muster_effect (step, shard, created) values (?, ?, ?)", key, shard, now)) {
             return null;
         }
-        try (PreparedStatement select = prepare("select result from muster_effect where step = ?", key);
+        try (PreparedStatement select = prepare("select result, created from muster_effect where step = ?", key);
                 ResultSet row = select.executeQuery()) {
             byte[] result = row.next() ? row.getBytes(1) : null;
             if (result == null) {
                 throw new SQLException("the row '" + key + "' of muster_effect has no result, so its method has"
                         + " committed by itself: remove that commit, and delete the row to run the step again");
             }
-            return Bytes.of(result);
+            return new Effect(Bytes.of(result), row.getLong(2));
         }
     }
 

@@ -86,8 +86,12 @@ public final class JdbcSteps implements SqlSteps {
             return new Stalled("the row of " + shard + " in muster_fence was lowered or removed");
         }
         String key = cluster + "/" + step.key();
-        Bytes earlier = tables.claim(key, shard, host().clock().millis());
-        return earlier != null ? new Committed(earlier) : attempt.perform(tables, key, work);
+        EffectTables.Effect earlier = tables.claim(key, shard, host().clock().millis());
+        SqlOperation operation = step.operation();
+        if (earlier != null) {
+            return operation == null ? new Committed(earlier.result()) : operation.outcomeIn(earlier, key);
+        }
+        return attempt.perform(tables, key, operation, work);
     }
 
     private boolean due(String what, Duration period) {

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** One use of one connection, under a timeout. It decides whether an error is a failure of the step or a stall. */
 final class SqlAttempt {
@@ -127,15 +129,17 @@ final class SqlAttempt {
     }
 
     /** Runs the work of a step whose row this transaction has inserted. An error of the commit leaves it in doubt. */
-    SqlSteps.Result perform(EffectTables tables, String key, SqlSteps.Work work) throws SQLException {
+    SqlSteps.Result perform(EffectTables tables, String key, @Nullable SqlOperation operation, SqlSteps.Work work)
+            throws SQLException {
         Bytes result;
         try (LentConnection lent = new LentConnection(tables.connection())) {
             result = work.run(lent.proxy());
             if (timedOut) {
                 return late();
             }
-            tables.store(key, result);
-        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+            tables.store(key, operation == null ? result : operation.stored(result));
+        } catch (Throwable e) {
+            UserFailures.unlessCrash(e);
             if (timedOut) {
                 return late();
             }
@@ -158,6 +162,6 @@ final class SqlAttempt {
     }
 
     private static SqlSteps.Stalled stalled(Throwable cause) {
-        return new SqlSteps.Stalled(Names.shown(cause.toString(), 300));
+        return new SqlSteps.Stalled(Names.shown(UserFailures.describe(cause), 300));
     }
 }

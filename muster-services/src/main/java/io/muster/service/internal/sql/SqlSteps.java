@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Runs steps whose SQL commits together with their result. Implementations are thread-safe. */
 public interface SqlSteps {
@@ -15,8 +16,19 @@ public interface SqlSteps {
      * @param token the token of that shard's leader, or 0 to run without a fence
      * @param key its identity in all attempts, unique in the database; it starts with the prefix of its service
      * @param timeout how long one attempt may take
+     * @param operation what it does, or null if no recovery can give its key to another operation
      */
-    record Step(String shard, long token, String key, Duration timeout) {}
+    record Step(
+            String shard,
+            long token,
+            String key,
+            Duration timeout,
+            @Nullable SqlOperation operation) {
+        /** Creates a step whose key alone identifies it. */
+        public Step(String shard, long token, String key, Duration timeout) {
+            this(shard, token, key, timeout, null);
+        }
+    }
 
     /** The user's code, which runs on the calling thread. */
     interface Work {
@@ -35,6 +47,9 @@ public interface SqlSteps {
 
     /** The database is absent, or the outcome is in doubt. This was no attempt: wait, and run the step again. */
     record Stalled(String reason) implements Result {}
+
+    /** The row of this step holds the outcome of another operation. The step has not run, and needs an operator. */
+    record Foreign(String reason) implements Result {}
 
     /** A later leader has raised the fence. Record nothing. */
     record Fenced() implements Result {}

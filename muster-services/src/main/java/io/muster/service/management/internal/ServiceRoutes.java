@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Names;
 import io.muster.service.lock.LockStatus;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 /** The routes of the services. Those of a service that this node does not run answer 404. */
 record ServiceRoutes(Services services) {
     List<Route> routes() {
-        return Stream.of(tasks(), workflowRoutes(), topicRoutes(), deadLetters())
+        return Stream.of(tasks(), workflowRoutes(), topicRoutes(), deadLetters(), entityStates())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -153,6 +154,24 @@ record ServiceRoutes(Services services) {
                         "id! state",
                         "Deletes a dead letter, or a stored message in another state.",
                         in -> found(entities().drop(in.text("id"), state(in)), in)));
+    }
+
+    private List<Route> entityStates() {
+        return List.of(
+                Route.list(
+                        "entities/states",
+                        "shard limit",
+                        "Lists the largest saved states of entities.",
+                        SavedState.class,
+                        in -> entities().largestStates(in.text("shard"), in.number("limit", 100))),
+                Route.change("entities/delete-state", "type! id!", "Deletes the saved state of an entity.", in -> {
+                    if (!entities().deleteState(in.text("type"), in.text("id"))) {
+                        throw new Rejection(
+                                404,
+                                in.text("type") + " '" + in.text("id")
+                                        + "' has no saved state: list the states for their types and ids");
+                    }
+                }));
     }
 
     private static StoredMessage.State state(Arguments in) {

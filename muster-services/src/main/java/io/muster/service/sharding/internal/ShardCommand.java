@@ -34,7 +34,7 @@ sealed interface ShardCommand {
             List<Outbox.Letter> letters,
             @Added(level = 2) boolean afterGap) implements ShardCommand {}
 
-    /** Carries a piece of a letter that does not fit one command. {@code piece} has one letter, with part of its body. */
+    /** Carries a part of the body of one letter, which has {@code size} bytes and does not fit a command. */
     @Added(level = 2)
     record RelayPiece(Relay piece, int offset, int size) implements ShardCommand {}
 

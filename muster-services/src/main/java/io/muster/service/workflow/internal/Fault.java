@@ -66,7 +66,7 @@ public record Fault(
     private static String messageOf(Throwable failure, int max) {
         try {
             return Names.shown(Objects.requireNonNullElse(failure.getMessage(), ""), max);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             return "(getMessage threw " + e.getClass().getName() + ")";
         }
     }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
@@ -215,8 +216,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         for (Consumer<WorkflowParked> listener : listeners) {
             try {
                 listener.accept(event);
-            } catch (RuntimeException e) {
-                Driver.LOG.log(Level.WARNING, "a listener of parked workflows failed", e);
+            } catch (Throwable e) {
+                Driver.LOG.log(Level.WARNING, "a listener of parked workflows failed", UserFailures.unlessCrash(e));
             }
         }
     }

@@ -23,9 +23,10 @@ class SqlAttemptTest {
             }
             throw new SQLException("the connection is closed", "08003");
         });
-        return new SqlAttempt(null, Duration.ofSeconds(30)).perform(new EffectTables(closed), "step", connection -> {
-            throw new SQLException("the error of the work", state);
-        });
+        return new SqlAttempt(null, Duration.ofSeconds(30))
+                .perform(new EffectTables(closed), "step", null, connection -> {
+                    throw new SQLException("the error of the work", state);
+                });
     }
 
     @Test

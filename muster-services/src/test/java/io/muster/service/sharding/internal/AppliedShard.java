@@ -20,6 +20,12 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
         state.apply(new ShardCommand.Upgrade(ShardState.LEVEL), LogEntry.at(0));
     }
 
+    /** Applies the first entry after a recovery. */
+    public void recover() {
+        state.apply(
+                new ShardCommand.Tick(), new LogEntry(1L << 50, LogEntry.at(0).time()));
+    }
+
     /** Applies a command at a time of {@link LogEntry#at}. */
     public R apply(C command, long millis) {
         return part.reply(state.apply(new ShardCommand.Run(part.name(), 0, part.encode(command)), LogEntry.at(millis)));

@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal.inbox;
 
+import io.muster.codec.Added;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Bytes;
 import java.util.List;
@@ -21,13 +22,42 @@ public sealed interface InboxCommand {
     /** Stores a call, which is due after a delay and not before a time. The shard draws an id if none is given. */
     record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {}
 
-    /** Ends a message with its reply, the new state (null for the same, empty for none), and its tells. */
+    /**
+     * Ends a message.
+     *
+     * @param id the message
+     * @param kind how it has ended
+     * @param reply its result or exception
+     * @param state the new state: null for the same, empty for none
+     * @param tells its tells
+     * @param nested the calls that it has waited for, whose replies no further delivery needs; or null
+     */
     record Done(
             String id,
             Replies.Kind kind,
             Bytes reply,
             @Nullable Bytes state,
-            List<Enqueue> tells) implements InboxCommand {}
+            List<Enqueue> tells,
+            @Added(level = 2) @Nullable List<String> nested)
+            implements InboxCommand {
+        /** Creates the end of a message without nested calls. */
+        public Done(String id, Replies.Kind kind, Bytes reply, @Nullable Bytes state, List<Enqueue> tells) {
+            this(id, kind, reply, state, tells, null);
+        }
+
+        /** Returns this command with other nested calls. */
+        public Done withNested(@Nullable List<String> calls) {
+            return new Done(id, kind, reply, state, tells, calls);
+        }
+    }
+
+    /** Drops the replies to calls whose caller has finished, also those that are yet to come. */
+    @Added(level = 2)
+    record Forget(List<String> ids) implements InboxCommand {}
+
+    /** Deletes the saved state of an entity, unless one of its calls may be running. */
+    @Added(level = 2)
+    record DeleteState(Address of) implements InboxCommand {}
 
     /** Counts a failed delivery. A negative back-off makes the message a dead letter. */
     record Failed(String id, String failure, long backoff) implements InboxCommand {}

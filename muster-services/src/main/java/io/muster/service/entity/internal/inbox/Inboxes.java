@@ -8,9 +8,11 @@ import io.muster.service.internal.Timers;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardPart;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -33,12 +35,15 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     /** The estimated bytes of a message beside its arguments, with its index entries and its timer. */
     public static final int MESSAGE_BYTES = 600;
 
+    /** The reply to a deletion of a state that a running call could save again. */
+    public static final Receipt BUSY = new Receipt("", -1);
+
     private static final Duration DEAD_KEPT = Duration.ofDays(14);
     private static final Receipt NONE = new Receipt("", 0);
     private static final Receipt CHANGED = new Receipt("", 1);
 
     private final Table<String, Message> messages;
-    private final Table<Address, Bytes> states;
+    private final SavedStates states;
     private final Timers<String> due;
     private final Counter lastPosition;
     private final Replies replies;
@@ -47,6 +52,9 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** The reply to a command: the id and position of a new message, or position 0 if nothing has changed. */
     public record Receipt(String id, long position) {}
+
+    /** The notice for the worker that an operator has deleted a state, which an instance may have in its fields. */
+    public record StateDeleted(Address of) {}
 
     /**
      * A stored call.
@@ -84,8 +92,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                         + message.call().to().weight()
                         + message.call().arguments().size()
                         + message.failure().length());
-        states = tables.table(
-                "states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
+        states = new SavedStates(tables);
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
         replies = new Replies(tables);
@@ -128,12 +135,49 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                     due.cancel(message.id());
                     queue(message.id(), message.call(), nextPosition(context), 0, message.failure(), context);
                 });
+            case InboxCommand.Forget forget -> {
+                forget.ids().forEach(this::forget);
+                yield CHANGED;
+            }
+            case InboxCommand.DeleteState delete -> deleteState(delete.of(), context);
             case InboxCommand.Drop drop ->
                 change(drop.id(), message -> drop.onlyIf() == null || message.state() == drop.onlyIf(), message -> {
                     remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
                     context.wakeWorker(message.call().to());
                 });
         };
+    }
+
+    private void forget(String id) {
+        replies.remove(id);
+        Message open = messages.find(id);
+        if (open != null) {
+            InboxCommand.Call call = open.call();
+            InboxCommand.Call unanswered =
+                    new InboxCommand.Call(call.to(), call.method(), call.arguments(), call.callers(), 0);
+            messages.put(
+                    id,
+                    new Message(
+                            id,
+                            unanswered,
+                            open.state(),
+                            open.position(),
+                            open.token(),
+                            open.since(),
+                            open.failures(),
+                            open.failure()));
+        }
+    }
+
+    private Receipt deleteState(Address address, PartContext<InboxCommand> context) {
+        if (states.of(address).size() > 0 && next(address, Set.of(), true) != null) {
+            return BUSY;
+        }
+        if (!states.delete(address)) {
+            return NONE;
+        }
+        context.wakeWorker(new StateDeleted(address));
+        return CHANGED;
     }
 
     private Receipt change(String id, Predicate<Message> allowed, Consumer<Message> change) {
@@ -159,6 +203,14 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         long now = now(context);
         long position = nextPosition(context);
         String id = enqueue.id().isEmpty() ? MessageIds.of(context.shard(), position) : enqueue.id();
+        Message earlier = context.level() >= 2 ? messages.find(id) : null;
+        if (earlier != null) {
+            // A recovery has rewound the sender, which has run its method again.
+            if (earlier.call().equals(enqueue.call())) {
+                return NONE;
+            }
+            id = MessageIds.of(context.shard(), position);
+        }
         // Log time is rounded down, so a delay gets one more millisecond.
         long time = Math.max(enqueue.notBefore(), enqueue.delay() > 0 ? now + enqueue.delay() + 1 : 0);
         if (time > now) {
@@ -192,22 +244,25 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     private void done(Message message, InboxCommand.Done done, PartContext<InboxCommand> context) {
-        Bytes state = done.state();
-        if (state != null && state.size() == 0) {
-            states.remove(message.call().to());
-        } else if (state != null) {
-            states.put(message.call().to(), state);
-        }
+        states.update(message.call(), done.state(), context);
         remove(message, done.kind(), done.reply(), context);
         done.tells().forEach(tell -> context.send(MessageIds.shard(tell.id()).orElseThrow(), tell));
+        Map<ShardId, List<String>> finished = new TreeMap<>();
+        for (String id : Objects.requireNonNullElse(done.nested(), List.<String>of())) {
+            finished.computeIfAbsent(MessageIds.shard(id).orElseThrow(), shard -> new ArrayList<>())
+                    .add(id);
+        }
+        finished.forEach((shard, ids) -> context.send(shard, new InboxCommand.Forget(ids)));
     }
 
     private void remove(Message message, Replies.Kind kind, Bytes reply, PartContext<InboxCommand> context) {
         messages.remove(message.id());
         due.cancel(message.id());
         context.settled(message.id());
-        if (message.call().keepReply() > 0) {
-            replies.put(message.id(), kind, reply, now(context), message.call().keepReply());
+        long keep = message.call().keepReply();
+        if (keep > 0) {
+            boolean forKey = keep == Replies.FOR_KEY_WINDOW;
+            replies.put(message.id(), kind, reply, now(context), forKey ? Replies.BRIEFLY + context.keyWindow() : keep);
             context.wakeCallers(message.id());
         }
     }
@@ -283,7 +338,12 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** Returns the saved state of an entity, or no bytes. */
     public Bytes state(Address address) {
-        return Objects.requireNonNullElse(states.find(address), Bytes.EMPTY);
+        return states.of(address);
+    }
+
+    /** Returns the saved states. */
+    public SavedStates states() {
+        return states;
     }
 
     /** Returns a message, or null. */

@@ -14,6 +14,12 @@ public final class Replies {
     /** How long the reply to a call without a key is kept, in milliseconds. */
     public static final long BRIEFLY = 60_000;
 
+    /**
+     * Stands for the {@code muster.idempotency.window} of the shard. A repetition must have the same bytes, so a call
+     * cannot carry the window of its node. At command level 1 this value means what it says, which is the default.
+     */
+    public static final long FOR_KEY_WINDOW = BRIEFLY + 86_400_000;
+
     /** The body of a {@link Kind#DROPPED} reply whose call was withdrawn from a cycle before it began. */
     public static final Bytes WITHDRAWN = Bytes.of(new byte[] {1});
 
@@ -74,6 +80,10 @@ public final class Replies {
             rows.remove(brief.first().id());
         }
         sweepAfter(now + keep);
+    }
+
+    void remove(String id) {
+        rows.remove(id);
     }
 
     private void sweepAfter(long until) {

@@ -6,6 +6,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivitySlots;
@@ -43,6 +44,7 @@ final class ActivityRun {
     private final Attempt attempt;
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean finished;
+    private volatile @Nullable String refusal;
     /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
     private @Nullable Thread inCode;
 
@@ -88,6 +90,12 @@ final class ActivityRun {
         return finished;
     }
 
+    /** Returns why the finished attempt has not run and its execution must be parked, or null. */
+    @Nullable
+    String refusal() {
+        return refusal;
+    }
+
     void run(Bytes arguments, String trace) throws InterruptedException {
         try {
             Duration pause = FIRST_STALL;
@@ -104,19 +112,31 @@ final class ActivityRun {
                 pause = Waits.min(pause.multipliedBy(2), LONGEST_STALL);
                 result = once(arguments, trace);
             }
-            record(result);
+            if (result instanceof SqlSteps.Foreign foreign) {
+                refusal = "activity '" + type.name() + "' in slot " + step.slot() + ": " + foreign.reason();
+            } else if (result != null) {
+                record(result);
+            } else if (decided.compareAndSet(false, true)) {
+                Fault full = new Fault(Slot.JOURNAL_FULL, "the step has not run");
+                writer.write(new JournalCommand.Attempted(
+                        step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments()));
+            }
         } finally {
             finished = true;
             wakeup.signal();
         }
     }
 
-    private SqlSteps.Result once(Bytes arguments, String trace) throws InterruptedException {
+    /** Returns null, without an attempt, if the journal has no room for a result. */
+    private SqlSteps.@Nullable Result once(Bytes arguments, String trace) throws InterruptedException {
         ActivitySlots slots = worker.engine().catalog().monitor().slots();
         queuedAt = host.nanoTime();
         ActivitySlots.Slot slot = slots.acquire(blocked -> worker.blocked(step.serial(), blocked));
         queuedAt = null;
         try {
+            if (writer.journalFull()) {
+                return null;
+            }
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
             }
@@ -135,6 +155,7 @@ final class ActivityRun {
                             case SqlSteps.Failed failed ->
                                 Fault.of(failed.cause()).text();
                             case SqlSteps.Stalled stalled -> stalled.reason();
+                            case SqlSteps.Foreign foreign -> foreign.reason();
                             case SqlSteps.Fenced fenced -> "another node has taken over";
                         });
             }
@@ -153,16 +174,47 @@ final class ActivityRun {
                     worker.leader().shard().name(),
                     attempt.token(),
                     SQL_PREFIX + attempt.key(),
-                    type.options().timeout());
-            return worker.engine().sql().run(sqlStep, connection -> type.attempt(arguments, attempt.with(connection)));
+                    type.options().timeout(),
+                    operation(arguments));
+            return worker.engine().sql().run(sqlStep, connection -> {
+                Bytes result = type.attempt(arguments, attempt.with(connection));
+                requireFits(result);
+                return result;
+            });
         } catch (Exception e) {
             return new SqlSteps.Failed(e);
-        } catch (Error e) {
+        } catch (Throwable e) {
             Thread.interrupted();
             // On a simulated node that has crashed, this throws again.
             host.sleep(Duration.ZERO);
             return new SqlSteps.Failed(e);
         }
+    }
+
+    private SqlOperation operation(Bytes arguments) {
+        RecordedArguments recorded = step.arguments();
+        return new SqlOperation(
+                SqlOperation.digest(type.name()),
+                SqlOperation.digest(arguments),
+                recorded == null ? 0 : recorded.code(),
+                worker.leader().recovery(),
+                worker.leader().level() < 2
+                        ? SqlOperation.Mode.UNRECORDED
+                        : recorded == null ? SqlOperation.Mode.UNCHECKED_INPUT : SqlOperation.Mode.CHECKED);
+    }
+
+    /** Runs before the commit, because SQL whose result the log refuses must not take effect. */
+    private void requireFits(Bytes result) {
+        try {
+            writer.requireFits(
+                    new JournalCommand.Attempted(step.slot(), type.name(), attempt.attempt(), result, null, -1, null));
+        } catch (CommandRejectedException e) {
+            throw refused(e);
+        }
+    }
+
+    private static WorkflowFailure refused(CommandRejectedException cause) {
+        return new WorkflowFailure("the result was refused: " + cause.getMessage(), cause);
     }
 
     private boolean enter() {
@@ -228,7 +280,7 @@ final class ActivityRun {
             try {
                 write(result);
             } catch (CommandRejectedException e) {
-                write(new SqlSteps.Failed(new WorkflowFailure("the result was refused: " + e.getMessage(), e)));
+                write(new SqlSteps.Failed(refused(e)));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
@@ -138,8 +139,18 @@ final class ClosedRuns extends Rows {
     void add(RunKey key, JournalTables.Copy copy) {
         Execution run = copy.execution();
         long expires = run.updated() + run.origin().spec().retention();
-        add(new Row(
-                key, run.state(), expires, !copy.slots().isEmpty() || run.hasDetails(), Bytes.of(BODIES.encode(copy))));
+        Bytes body;
+        try {
+            body = Bytes.of(BODIES.encode(copy));
+        } catch (NotEncodableException tooLarge) {
+            if (copy.slots().isEmpty()) {
+                throw tooLarge;
+            }
+            // Command level 1 puts no bound on the results of parallel steps, and an exception would halt the replica.
+            add(key, new JournalTables.Copy(run.withoutDetails(), Map.of()));
+            return;
+        }
+        add(new Row(key, run.state(), expires, !copy.slots().isEmpty() || run.hasDetails(), body));
     }
 
     private void add(Row row) {

@@ -134,6 +134,13 @@ record Execution(
         return origin.generation() == 0 && !state.closed() ? origin.spec().input() : firstInput;
     }
 
+    /** Returns the letter that reports the end of this closed execution to its parent. */
+    JournalCommand.ChildEnded endFor(Origin.Parent parent, RunKey key, boolean identified) {
+        Fault why = state == WorkflowState.COMPLETED ? null : new Fault(state.name(), failure).causedBy(fault);
+        JournalCommand.Child child = identified ? new JournalCommand.Child(key.type(), origin.inputHash()) : null;
+        return new JournalCommand.ChildEnded(parent.serial(), parent.slot(), result, why, child);
+    }
+
     long serial() {
         return origin.serial();
     }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
@@ -30,7 +31,18 @@ sealed interface JournalCommand {
 
     /** Reports the end of a child to its parent's shard. */
     record ChildEnded(
-            long serial, int slot, Bytes result, @Nullable Fault fault) implements JournalCommand {}
+            long serial,
+            int slot,
+            Bytes result,
+            @Nullable Fault fault,
+            @Added(level = 2) @Nullable Child child) implements JournalCommand {}
+
+    /** Identifies a child to its parent, whose slot may hold another step after a recovery. */
+    record Child(String type, long inputHash) {}
+
+    /** Asks for a child after a recovery. It answers with its end, at once if it is closed or lost. */
+    @Added(level = 2)
+    record FindChild(RunKey key, Origin.Parent parent, long inputHash, boolean cancelled) implements JournalCommand {}
 
     /** A command of the leader that replays a run. It carries the status text if that has changed. */
     record Advance(
@@ -45,9 +57,29 @@ sealed interface JournalCommand {
 
     /** What a run has done. */
     sealed interface Progress {
-        /** Returns the form that command level 1 has, which is also the smallest. */
+        /** Returns the form that command level 1 has. */
         default Progress withoutDetails() {
             return this;
+        }
+
+        /** Returns a form whose text fits the smallest {@code muster.limits.command-size}. */
+        default Progress shortened() {
+            return switch (withoutDetails()) {
+                case Park park -> new Park(Names.shown(park.reason(), 150), park.retry());
+                case Note note -> new Note(Names.shown(note.stall(), 150));
+                case End end -> new End(end.state(), end.result(), Names.shown(end.failure(), 150), null);
+                case Attempted attempt
+                when attempt.fault() instanceof Fault fault ->
+                    new Attempted(
+                            attempt.slot(),
+                            attempt.name(),
+                            attempt.attempt(),
+                            attempt.result(),
+                            new Fault(fault.type(), Names.shown(fault.message(), 100)),
+                            attempt.retryAfter(),
+                            null);
+                case Progress other -> other;
+            };
         }
     }
 

@@ -6,13 +6,16 @@ import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardPart;
+import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
@@ -21,6 +24,9 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
     static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
 
     private static final int DROPS_PER_ENTRY = 64;
+
+    private static final List<WorkflowState> OPEN =
+            Stream.of(WorkflowState.values()).filter(state -> !state.closed()).toList();
 
     private final JournalTables tables;
 
@@ -50,6 +56,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                     case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
                     case JournalCommand.ChildEnded child ->
                         change(tables.keyOf(child.serial()), context, run -> run.childEnded(child));
+                    case JournalCommand.FindChild find -> findChild(find, context);
                     case JournalCommand.Trim trim -> trim(trim.bytes());
                     case JournalCommand.Allow allow -> {
                         tables.allowance.set(allow.bytes());
@@ -73,7 +80,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                 new Transition(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
         change.accept(transition);
         transition.save();
-        return JournalReply.OK;
+        return transition.droppedResult ? JournalReply.FULL : JournalReply.OK;
     }
 
     private JournalReply signal(JournalCommand.Signal signal, PartContext<JournalCommand> context) {
@@ -86,9 +93,11 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         Execution existing = tables.find(start.key());
         Origin.Parent parent = start.parent();
         if (existing != null && parent != null) {
-            Fault taken = new Fault(WorkflowState.FAILED.name(), "another execution has the key " + start.key());
-            context.send(
-                    parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), Bytes.EMPTY, taken));
+            if (context.level() >= 2 && isChild(start.key(), existing, start.inputHash())) {
+                // A recovery has rewound the parent.
+                return findChild(new JournalCommand.FindChild(start.key(), parent, start.inputHash(), false), context);
+            }
+            fail(parent, "another execution has the key " + start.key(), context);
         }
         if (existing != null) {
             return existing.origin().inputHash() == start.inputHash()
@@ -96,9 +105,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                     : JournalReply.CONFLICT;
         }
         // A child that starts again after a restore keeps the keys of its SQL steps.
-        UUID runId = parent == null
-                ? context.entry().nextUuid()
-                : UUID.nameUUIDFromBytes(start.key().key().getBytes(StandardCharsets.UTF_8));
+        UUID runId = parent == null ? context.entry().nextUuid() : childRunId(start.key());
         long now = context.entry().time().toEpochMilli();
         long token = context.token();
         Origin origin =
@@ -107,6 +114,54 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         context.wakeWorker(new Notice.Ready(origin.serial()));
         context.wakeWorker(new Notice.Started(start.key().type()));
         return new JournalReply(JournalReply.Status.OK, runId);
+    }
+
+    private static UUID childRunId(RunKey key) {
+        return UUID.nameUUIDFromBytes(key.key().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether a parent has started an execution with this input. A hash of 0 is not known. */
+    private static boolean isChild(RunKey key, Execution run, long inputHash) {
+        long known = run.origin().inputHash();
+        return run.origin().runId().equals(childRunId(key)) && (known == 0 || inputHash == 0 || known == inputHash);
+    }
+
+    private static void fail(Origin.Parent parent, String reason, PartContext<JournalCommand> context) {
+        Fault why = new Fault(WorkflowState.FAILED.name(), reason);
+        context.send(
+                parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), Bytes.EMPTY, why, null));
+    }
+
+    private JournalReply findChild(JournalCommand.FindChild find, PartContext<JournalCommand> context) {
+        Execution child = tables.find(find.key());
+        if (child == null || !isChild(find.key(), child, find.inputHash())) {
+            fail(find.parent(), "MUSTER-0899 a recovery of the cluster has lost workflow " + find.key(), context);
+        } else if (child.state().closed()) {
+            context.send(find.parent().shard(), child.endFor(find.parent(), find.key(), true));
+        } else {
+            change(find.key(), context, run -> run.adopt(find.parent(), find.cancelled()));
+        }
+        return JournalReply.OK;
+    }
+
+    /** The shard of a child may have lost it, or this shard may have lost its end, so each parent asks. */
+    @Override
+    public void recovered(long floor, PartContext<JournalCommand> context) {
+        tables.serials.set(Math.max(tables.serials.value(), floor));
+        for (RunKey key : tables.keys(OPEN)) {
+            Execution run = tables.executions.require(key);
+            for (int slot = 0; slot < run.length(); slot++) {
+                Slot row = tables.slot(run.serial(), slot);
+                if (row != null && row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
+                    RunKey child = new RunKey(row.name(), run.origin().stepKey(slot));
+                    Origin.Parent parent = new Origin.Parent(context.shard(), run.serial(), slot);
+                    boolean cancelled = row.mark() == Slot.Mark.CANCEL_SENT;
+                    context.send(
+                            context.locate(child.type(), child.key()),
+                            new JournalCommand.FindChild(child, parent, row.inputHash(), cancelled));
+                }
+            }
+        }
     }
 
     private JournalReply trim(long bytes) {

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class JournalTables {
     static final int SLOTS_MAX = 10_000;
     static final long BYTES_MAX = 4L << 20;
+    /** Steps that began in time may bring their results until a journal has this size. */
+    static final long RESULTS_MAX = 2 * BYTES_MAX;
+    /** Compensations may go on until a journal has this size, also if results have filled it. */
+    static final long COMPENSATIONS_MAX = 3 * BYTES_MAX;
     /** Beyond this size of its arguments and stack traces, a journal keeps only what replays depend on. */
     static final long DETAILS_MAX = 1L << 20;
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,6 +50,9 @@ final class LiveSteps extends ReplaySteps {
     private final Map<Integer, ActivityRun> running = new TreeMap<>();
     /** The steps that the code has given up, until the journal says so. */
     private final Set<Integer> withdrawn = new TreeSet<>();
+
+    /** Why attempts have not run. The run is parked once it depends on one of them. */
+    private final TreeMap<Integer, String> refusals = new TreeMap<>();
 
     private Execution execution;
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
@@ -146,6 +150,7 @@ final class LiveSteps extends ReplaySteps {
         unstarted.clear();
         withdrawn.clear();
         awaitAttempts();
+        refusals.clear();
         write(new JournalCommand.CancelParked(calls));
         look(0);
     }
@@ -199,8 +204,9 @@ final class LiveSteps extends ReplaySteps {
             return true;
         }
         // Compensations may pass the limit: they are no more than the steps that they undo.
-        long factor = mode(slot) == Execution.Mode.SHIELDED ? 2 : 1;
-        if (slot >= factor * JournalTables.SLOTS_MAX || execution.bytes() >= factor * JournalTables.BYTES_MAX) {
+        boolean undoing = mode(slot) == Execution.Mode.SHIELDED;
+        if (slot >= (undoing ? 2 : 1) * JournalTables.SLOTS_MAX
+                || execution.bytes() >= (undoing ? JournalTables.COMPENSATIONS_MAX : JournalTables.BYTES_MAX)) {
             throw park("the journal is full, with " + slot + " steps and " + execution.bytes()
                     + " bytes; call continueAsNew before " + JournalTables.SLOTS_MAX + " steps or "
                     + JournalTables.BYTES_MAX + " bytes");
@@ -287,6 +293,10 @@ final class LiveSteps extends ReplaySteps {
                 ahead |= row.token() == leader.token();
                 return row;
             }
+            String refused = refusals.get(slot);
+            if (refused != null || (!refusals.isEmpty() && running.isEmpty())) {
+                throw park(refused != null ? refused : refusals.firstEntry().getValue());
+            }
             startDue(slot, view);
             noteWaitForSlot();
             boolean idle = execution.state() == WorkflowState.WAITING;
@@ -317,7 +327,7 @@ final class LiveSteps extends ReplaySteps {
         startUnstarted();
         view.due().forEach((slot, row) -> {
             boolean givenUp = withdrawn.contains(slot) && atLevel2() && row.token() == leader.token();
-            if (!running.containsKey(slot) && !givenUp) {
+            if (!running.containsKey(slot) && !refusals.containsKey(slot) && !givenUp) {
                 start(slot, row.attempts() + 1, row.forgiven());
             }
         });
@@ -360,10 +370,12 @@ final class LiveSteps extends ReplaySteps {
     private Duration supervise() {
         Duration next = Driver.IDLE;
         try {
-            for (var each = running.values().iterator(); each.hasNext(); ) {
-                ActivityRun activity = each.next();
+            for (var each = running.entrySet().iterator(); each.hasNext(); ) {
+                Map.Entry<Integer, ActivityRun> entry = each.next();
+                ActivityRun activity = entry.getValue();
                 next = Waits.min(next, activity.enforceTimeout());
                 if (activity.finished()) {
+                    Optional.ofNullable(activity.refusal()).ifPresent(why -> refusals.put(entry.getKey(), why));
                     each.remove();
                 }
             }

@@ -50,6 +50,10 @@ record Origin(
         return runName() + ":" + slot;
     }
 
+    Origin withParent(Parent next) {
+        return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next);
+    }
+
     Origin withoutInput() {
         Spec kept = new Spec(spec.version(), spec.retention(), Bytes.EMPTY);
         return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, null);

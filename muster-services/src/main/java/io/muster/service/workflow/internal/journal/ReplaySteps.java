@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 abstract class ReplaySteps implements Steps {
     static final String CANCELLED_WHILE_PARKED = "it was cancelled while parked";
 
+    private static final String RESULTS_FILL_JOURNAL = "the results of parallel steps have filled the journal's "
+            + JournalTables.RESULTS_MAX + " bytes; its history shows the steps that lost their result or did not run."
+            + " Cancel the execution, and let the steps return references to large data";
+
     private final Run run;
     private final Bytes input;
     private final WorkflowType workflow;
@@ -87,7 +91,7 @@ abstract class ReplaySteps implements Steps {
             ending = workflow.run(this, input);
         } catch (Unwind e) {
             return parked;
-        } catch (Error e) {
+        } catch (Throwable e) {
             // On a simulated node that has crashed, this throws again.
             host.sleep(Duration.ZERO);
             ending = new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1);
@@ -256,7 +260,12 @@ abstract class ReplaySteps implements Steps {
             // The activity had no outcome when its run was cancelled, and never gets one.
             return new Result(HistoryEntry.Outcome.CANCELLED, Bytes.EMPTY, null, 0, run.started(), false);
         }
-        return await(slot).result();
+        Slot row = await(slot);
+        // The code must not act on the failure of a step that has succeeded. Only compensations go on without it.
+        if (row.lackedRoom() && mode(slot) != Execution.Mode.DRAINING) {
+            throw park(RESULTS_FILL_JOURNAL);
+        }
+        return row.result();
     }
 
     @Override

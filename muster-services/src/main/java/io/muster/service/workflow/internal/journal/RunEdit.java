@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A working copy of an execution's row, and the changes to its journal that keep that row in step. */
 abstract class RunEdit {
+    /** Dropping a result of at most this size would save nothing. */
+    private static final int SMALL_RESULT = 256;
+
     final JournalTables tables;
     final PartContext<JournalCommand> context;
     final RunKey key;
@@ -41,6 +44,7 @@ abstract class RunEdit {
     Bytes firstInput;
 
     boolean wake;
+    boolean droppedResult;
 
     RunEdit(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
         this.tables = tables;
@@ -71,8 +75,9 @@ abstract class RunEdit {
         return context.level() >= 2;
     }
 
-    final void save() {
-        Execution after = new Execution(
+    /** Returns the row as it is now. */
+    final Execution row() {
+        return new Execution(
                 origin,
                 state,
                 cancel,
@@ -91,6 +96,10 @@ abstract class RunEdit {
                 cut,
                 fault,
                 firstInput);
+    }
+
+    final void save() {
+        Execution after = row();
         if (state.closed()) {
             tables.close(key, after);
         } else {
@@ -121,8 +130,9 @@ abstract class RunEdit {
         return row != null && row.done();
     }
 
-    final void put(int slot, Slot row) {
+    final void put(int slot, Slot given) {
         Slot old = slot(slot);
+        Slot row = lacksRoom(old, given) ? withoutResult(given) : given;
         details -= old == null ? 0 : old.detailWeight();
         // A row keeps the details that it has, so that all replays see the same exception.
         boolean grows = row.detailWeight() > (old == null ? 0 : old.detailWeight());
@@ -131,6 +141,24 @@ abstract class RunEdit {
         bytes += kept.weight() - (old == null ? 0 : old.weight());
         details += kept.detailWeight();
         length = Math.max(length, slot + 1);
+    }
+
+    /** Steps that run in parallel have all passed the check before a step, so their results are checked too. */
+    private boolean lacksRoom(@Nullable Slot old, Slot row) {
+        return atLevel2()
+                && row.phase() == Slot.Phase.OK
+                && (row.kind() == HistoryEntry.Kind.ACTIVITY || row.kind() == HistoryEntry.Kind.CHILD)
+                && (old == null || !old.done())
+                && row.value().size() > SMALL_RESULT
+                && bytes >= (compensating ? JournalTables.COMPENSATIONS_MAX : JournalTables.RESULTS_MAX);
+    }
+
+    private Slot withoutResult(Slot row) {
+        droppedResult = true;
+        Fault why = new Fault(
+                Slot.JOURNAL_FULL,
+                "the step has succeeded, and its result of " + row.value().size() + " bytes was dropped");
+        return row.moved(Slot.Phase.FAILED, Bytes.EMPTY, why, now, context.token());
     }
 
     /** Removes the slots from one on. */

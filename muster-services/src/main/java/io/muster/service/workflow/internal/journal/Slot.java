@@ -39,6 +39,9 @@ record Slot(
         @Added(level = 2) @Nullable RecordedArguments arguments,
         @Added(level = 2) long deadline,
         @Added(level = 2) @Nullable Mark mark) {
+    /** The type of the fault of a step that the journal had no room for. No exception has such a class name. */
+    static final String JOURNAL_FULL = "journal full";
+
     enum Mark {
         /** A wait for a signal has ended in the entry that began it. */
         IMMEDIATE,
@@ -70,6 +73,24 @@ record Slot(
 
     boolean done() {
         return phase != Phase.PENDING && phase != Phase.BACKOFF && phase != Phase.DUE;
+    }
+
+    /** Returns the hash of a child's input, or 0 if it was not recorded. */
+    long inputHash() {
+        return arguments == null ? 0 : arguments.digest();
+    }
+
+    /** Returns whether this step is the call of a child, which a letter may leave unidentified. */
+    boolean awaits(JournalCommand.@Nullable Child child) {
+        return kind == HistoryEntry.Kind.CHILD
+                && (child == null
+                        || (name.equals(child.type())
+                                && (inputHash() == 0 || child.inputHash() == 0 || inputHash() == child.inputHash())));
+    }
+
+    /** Returns whether the step has lost its result, or has not run, because the journal was full. */
+    boolean lackedRoom() {
+        return phase == Phase.FAILED && fault != null && fault.type().equals(JOURNAL_FULL);
     }
 
     Slot resumed() {

@@ -169,7 +169,11 @@ final class Transition extends RunEdit {
         Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), child.slot());
         context.send(
                 context.locate(childKey.type(), childKey.key()),
-                new JournalCommand.Start(childKey, child.spec(), 0, parent));
+                new JournalCommand.Start(
+                        childKey,
+                        child.spec(),
+                        tables.slots.require(at(child.slot())).inputHash(),
+                        parent));
     }
 
     private void waitFor(JournalCommand.Wait wait) {
@@ -297,9 +301,17 @@ final class Transition extends RunEdit {
 
     void childEnded(JournalCommand.ChildEnded child) {
         Slot row = slot(child.slot());
-        if (row != null && !row.done()) {
+        if (row != null && !row.done() && (!atLevel2() || row.awaits(child.child()))) {
             Slot.Phase phase = child.fault() == null ? Slot.Phase.OK : Slot.Phase.FAILED;
             fill(child.slot(), row, phase, child.result(), child.fault());
+        }
+    }
+
+    /** Reports to a parent that a recovery may have renumbered, and whose cancellation it may have lost. */
+    void adopt(Origin.Parent parent, boolean cancelled) {
+        origin = origin.withParent(parent);
+        if (cancelled && cancel == Execution.Cancel.NONE) {
+            cancel();
         }
     }
 
@@ -416,14 +428,13 @@ final class Transition extends RunEdit {
         keepFirstInput();
         List<String> unread = signals.names();
         signals.clear();
-        Origin.Parent parent = origin.parent();
-        if (parent != null) {
-            Fault why = end == WorkflowState.COMPLETED ? null : new Fault(end.name(), reason).causedBy(fault);
-            context.send(parent.shard(), new JournalCommand.ChildEnded(parent.serial(), parent.slot(), value, why));
-        }
         state = end;
         result = value;
         failure = reason;
+        Origin.Parent parent = origin.parent();
+        if (parent != null) {
+            context.send(parent.shard(), row().endFor(parent, key, atLevel2()));
+        }
         stall = atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
         origin = origin.withoutInput();
         context.wakeCallers(key);

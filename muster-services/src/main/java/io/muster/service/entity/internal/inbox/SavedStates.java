@@ -1,0 +1,88 @@
+package io.muster.service.entity.internal.inbox;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Table;
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.sharding.internal.PartTables;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated states of the entities in one shard. While the shard is full, it also records which methods have freed
+ * no space, so that callers can tell which calls may still be admitted.
+ */
+public final class SavedStates {
+    /** A method that has left the size as it was may free space at its next call, so it gets one after this time. */
+    private static final long UNCHANGED_MILLIS = 10_000;
+
+    private final Table<Address, Bytes> states;
+    /** The log time until which a method counts as freeing no space. */
+    private final Table<Method, Long> barred;
+
+    /** A method of an entity type. */
+    record Method(String type, String name) {}
+
+    /** The size of an entity's state. */
+    public record Size(Address of, int bytes) {}
+
+    SavedStates(PartTables tables) {
+        states = tables.table(
+                "states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
+        barred = tables.table("barred", Method.class, Long.class, (method, until) -> 0);
+    }
+
+    /** Returns the state of an entity, or no bytes. */
+    public Bytes of(Address address) {
+        return Objects.requireNonNullElse(states.find(address), Bytes.EMPTY);
+    }
+
+    /** Applies what a call has done to the state: null for nothing, and no bytes for a removal. */
+    void update(InboxCommand.Call call, @Nullable Bytes state, PartContext<?> context) {
+        int before = of(call.to()).size();
+        if (state != null && state.size() == 0) {
+            states.remove(call.to());
+        } else if (state != null) {
+            states.put(call.to(), state);
+        }
+        if (context.level() < 2) {
+            return;
+        }
+        if (!context.full()) {
+            List.copyOf(barred.rows().keySet()).forEach(barred::remove);
+        } else if (before > 0) {
+            int after = state == null ? before : state.size();
+            Method method = new Method(call.to().type(), call.method());
+            if (after < before) {
+                barred.remove(method);
+            } else if (after > before) {
+                barred.put(method, Long.MAX_VALUE);
+            } else if (barredUntil(method) != Long.MAX_VALUE) {
+                barred.put(method, context.entry().time().toEpochMilli() + UNCHANGED_MILLIS);
+            }
+        }
+    }
+
+    private long barredUntil(Method method) {
+        return Objects.requireNonNullElse(barred.find(method), 0L);
+    }
+
+    boolean delete(Address address) {
+        return states.remove(address) != null;
+    }
+
+    /** Returns whether a method may free space, as far as its calls since the shard became full have shown. */
+    public boolean mayFree(String type, String method, long now) {
+        return barredUntil(new Method(type, method)) <= now;
+    }
+
+    /** Returns the largest states. */
+    public List<Size> largest(int limit) {
+        return states.rows().entrySet().stream()
+                .map(row -> new Size(row.getKey(), row.getValue().size()))
+                .sorted(Comparator.comparingInt(Size::bytes).reversed().thenComparing(Size::of))
+                .limit(limit)
+                .toList();
+    }
+}

@@ -1,0 +1,98 @@
+package io.muster.service.internal.sql;
+
+import io.muster.service.internal.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an SQL step does, as its row in {@code muster_effect} records it before the outcome. A recovery rewinds the log
+ * and not the database, so a later step can have the key of a row that another operation has written.
+ *
+ * @param method the digest of the method and, for an entity, of its address
+ * @param input the digest of the arguments and, for an entity, of its state before the call
+ * @param code the fingerprint of the calling workflow, or 0
+ * @param recovery the {@linkplain io.muster.ApplyContext#recovery number of the shard's latest recovery}
+ * @param mode how the operation is recorded and compared
+ */
+public record SqlOperation(long method, long input, long code, long recovery, Mode mode) {
+    /** No MessagePack value begins with this byte, so it tells a header from an outcome of command level 1. */
+    private static final byte MARKER = (byte) 0xc1;
+
+    private static final int HEADER_BYTES = 1 + 4 * Long.BYTES;
+
+    /** How an operation is recorded and compared. */
+    public enum Mode {
+        /** A member may be unable to read a header, so none is written. */
+        UNRECORDED,
+        /** The input may differ between attempts, as long as no recovery lies between them. */
+        UNCHECKED_INPUT,
+        CHECKED
+    }
+
+    /** Returns 64 bits of the SHA-256 of some values. */
+    public static long digest(Bytes... values) {
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            for (Bytes value : values) {
+                sha.update(
+                        ByteBuffer.allocate(Integer.BYTES).putInt(value.size()).array());
+                sha.update(value.array());
+            }
+            return ByteBuffer.wrap(sha.digest()).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
+        }
+    }
+
+    /** Returns 64 bits of the SHA-256 of a text. */
+    public static long digest(String text) {
+        return digest(Bytes.of(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns the content of the row for an outcome. */
+    Bytes stored(Bytes outcome) {
+        if (mode == Mode.UNRECORDED) {
+            return outcome;
+        }
+        return Bytes.of(ByteBuffer.allocate(HEADER_BYTES + outcome.size())
+                .put(MARKER)
+                .putLong(method)
+                .putLong(input)
+                .putLong(code)
+                .putLong(recovery)
+                .put(outcome.array())
+                .array());
+    }
+
+    /** Returns the outcome in an existing row if this operation has written it, and otherwise says why it has not. */
+    SqlSteps.Result outcomeIn(EffectTables.Effect row, String key) {
+        byte[] bytes = row.result().array();
+        boolean header = bytes.length >= HEADER_BYTES && bytes[0] == MARKER;
+        String writer = header
+                ? otherWriter(ByteBuffer.wrap(bytes, 1, HEADER_BYTES - 1))
+                : row.created() < recovery * 1000 ? "an older release, which did not record the operation" : null;
+        if (writer == null) {
+            return new SqlSteps.Committed(
+                    header ? Bytes.of(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length)) : row.result());
+        }
+        return new SqlSteps.Foreign("MUSTER-0870 the row '" + key + "' of muster_effect was committed by " + writer
+                + (recovery == 0 ? "" : ", probably before the cluster was recovered")
+                + ". That SQL stays in effect, and this step has not run. To run it, delete the row");
+    }
+
+    private @Nullable String otherWriter(ByteBuffer header) {
+        if (header.getLong() != method) {
+            return "another method";
+        }
+        boolean sameInput = header.getLong() == input;
+        // A deployment may change the arguments of a step that has committed and is not in the journal yet.
+        boolean mayDiffer = header.getLong() != code || mode == Mode.UNCHECKED_INPUT;
+        return sameInput || (mayDiffer && header.getLong() == recovery)
+                ? null
+                : "this method with other arguments or on another state";
+    }
+}

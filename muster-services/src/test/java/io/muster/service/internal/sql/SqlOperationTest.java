@@ -1,0 +1,43 @@
+package io.muster.service.internal.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.sql.SqlOperation.Mode;
+import org.junit.jupiter.api.Test;
+
+class SqlOperationTest {
+    private static final Bytes OUTCOME = Bytes.of(new byte[] {1, 2});
+    private static final SqlSteps.Result ACCEPTED = new SqlSteps.Committed(OUTCOME);
+    private static final long RECOVERY = 1_800_000_000;
+    private static final SqlOperation WRITER = new SqlOperation(1, 2, 3, 0, Mode.CHECKED);
+
+    private static SqlSteps.Result readBy(SqlOperation reader) {
+        return reader.outcomeIn(new EffectTables.Effect(WRITER.stored(OUTCOME), 0), "key");
+    }
+
+    @Test
+    void anOutcomeServesOnlyTheSameMethodWithTheSameInput() {
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(9, 2, 3, 0, Mode.CHECKED)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, 0, Mode.CHECKED)));
+    }
+
+    @Test
+    void changedCodeAndUncheckedArgumentsExcuseAnotherInputUnlessARecoveryLiesBetween() {
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 4, 0, Mode.CHECKED)));
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 3, 0, Mode.UNCHECKED_INPUT)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT)));
+    }
+
+    @Test
+    void aRowOfLevel1HasNoHeaderAndCountsOnlyIfItIsNewerThanTheRecovery() {
+        SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.UNRECORDED);
+        assertEquals(OUTCOME, level1.stored(OUTCOME));
+        assertEquals(ACCEPTED, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000), "key"));
+        assertInstanceOf(
+                SqlSteps.Foreign.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));
+    }
+}
