@@ -59,6 +59,7 @@ class ShardLimitsTest {
         SIGNAL
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Order(Act act, int size, int count, byte[] ballast) {}
 
     public interface Worker {

@@ -38,16 +38,16 @@ public sealed interface InboxCommand {
             Bytes reply,
             @Nullable Bytes state,
             List<Enqueue> tells,
-            @Added(level = 2) @Nullable List<String> nested)
+            @Added(level = 2) @Nullable Forget nested)
             implements InboxCommand {
         /** Creates the end of a message without nested calls. */
         public Done(String id, Replies.Kind kind, Bytes reply, @Nullable Bytes state, List<Enqueue> tells) {
             this(id, kind, reply, state, tells, null);
         }
 
-        /** Returns this command with other nested calls. */
-        public Done withNested(@Nullable List<String> calls) {
-            return new Done(id, kind, reply, state, tells, calls);
+        /** Returns this command with nested calls. */
+        public Done withNested(List<String> calls) {
+            return new Done(id, kind, reply, state, tells, new Forget(calls));
         }
     }
 

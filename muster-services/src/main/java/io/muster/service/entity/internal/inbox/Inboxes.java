@@ -18,7 +18,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -248,7 +247,8 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         remove(message, done.kind(), done.reply(), context);
         done.tells().forEach(tell -> context.send(MessageIds.shard(tell.id()).orElseThrow(), tell));
         Map<ShardId, List<String>> finished = new TreeMap<>();
-        for (String id : Objects.requireNonNullElse(done.nested(), List.<String>of())) {
+        for (String id :
+                done.nested() == null ? List.<String>of() : done.nested().ids()) {
             finished.computeIfAbsent(MessageIds.shard(id).orElseThrow(), shard -> new ArrayList<>())
                     .add(id);
         }

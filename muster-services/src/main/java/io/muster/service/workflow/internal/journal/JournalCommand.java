@@ -69,13 +69,15 @@ sealed interface JournalCommand {
                 case Note note -> new Note(Names.shown(note.stall(), 150));
                 case End end -> new End(end.state(), end.result(), Names.shown(end.failure(), 150), null);
                 case Attempted attempt
-                when attempt.fault() instanceof Fault fault ->
+                when attempt.fault() != null ->
                     new Attempted(
                             attempt.slot(),
                             attempt.name(),
                             attempt.attempt(),
                             attempt.result(),
-                            new Fault(fault.type(), Names.shown(fault.message(), 100)),
+                            new Fault(
+                                    attempt.fault().type(),
+                                    Names.shown(attempt.fault().message(), 100)),
                             attempt.retryAfter(),
                             null);
                 case Progress other -> other;
