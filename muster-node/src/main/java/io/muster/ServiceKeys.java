@@ -48,6 +48,15 @@ final class ServiceKeys {
                     ConfigKeys.Default.of("128MiB"),
                     "Maximum size of all durable topics: their messages, plus 128 bytes for each."),
             new ConfigKeys.Key(
+                    "muster.scheduling.after-recovery",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("skip", "run"),
+                    ConfigKeys.Default.of("skip"),
+                    "What schedules do with occurrences from before a restore or a forced new cluster that have no"
+                            + " record."),
+            new ConfigKeys.Key(
                     "muster.scheduling.adopt",
                     ConfigKeys.Type.CHOICE,
                     0,

@@ -176,6 +176,7 @@ public final class Services implements AutoCloseable {
         }
         node = running;
         if (runs(Service.LOCKS)) {
+            tasks().addGauges(running.telemetry());
             backups.ifPresent(schedule -> schedule.register(this));
         }
     }
@@ -225,6 +226,12 @@ public final class Services implements AutoCloseable {
     /** {@return the schedules; needs {@link Service#LOCKS}} */
     public ClusterSchedules schedules() {
         return module(Service.LOCKS, TaskModule.class).schedules();
+    }
+
+    /** {@return the states of all singletons, schedules and durable consumers; needs {@link Service#LOCKS}} */
+    public Tasks tasks() {
+        return new Tasks(
+                module(Service.LOCKS, TaskModule.class).inventory(), (TopicModule) modules.get(Service.TOPICS));
     }
 
     /** {@return the entity types and their stored messages; needs {@link Service#ENTITIES}} */

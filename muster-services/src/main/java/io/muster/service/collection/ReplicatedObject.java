@@ -15,7 +15,12 @@ public interface ReplicatedObject<S extends ReplicatedObject<S>> {
     /** {@return the name of this collection} */
     String name();
 
-    /** {@return the log index of the last change; for an empty collection, an index that is not before it} */
+    /**
+     * Returns the version of the last change. It is the log index of that change until a restore or a forced new
+     * cluster, after which versions jump ahead so that none is used twice.
+     *
+     * @return the version; for an empty collection, a version that is not before its last change
+     */
     long version();
 
     /**
@@ -23,7 +28,7 @@ public interface ReplicatedObject<S extends ReplicatedObject<S>> {
      *
      * @param version from {@link #version()} on any node
      * @param timeout the maximum time to wait
-     * @return a future that completes with the replica's log index, or fails at the deadline
+     * @return a future that completes with the version that the replica has reached, or fails at the deadline
      */
     CompletableFuture<Long> reaches(long version, Duration timeout);
 

@@ -1,5 +1,7 @@
 package io.muster.service.internal;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,15 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns the number of bytes. */
     public int size() {
         return array.length;
+    }
+
+    /** Returns the SHA-256 hash. */
+    public Bytes hash() {
+        try {
+            return of(MessageDigest.getInstance("SHA-256").digest(array));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
     }
 
     @Override

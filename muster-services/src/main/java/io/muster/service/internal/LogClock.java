@@ -35,6 +35,18 @@ public final class LogClock {
         offset = Duration.between(host.clock().instant(), logTime);
     }
 
+    /** Moves the estimate forward to a time that the log has reached, if the estimate is earlier. */
+    public void atLeast(Instant logTime) {
+        if (logTime.isAfter(now())) {
+            correct(logTime);
+        }
+    }
+
+    /** Returns whether log time is well behind the time of day. It may then catch up at any moment. */
+    public boolean lags() {
+        return offset.negated().compareTo(Driver.IDLE) > 0;
+    }
+
     /** Returns the estimate. It follows the time of day forward, but not back. */
     public Instant now() {
         Instant byTimeOfDay = host.clock().instant().plus(offset);

@@ -24,6 +24,7 @@ public final class ServiceGroup<C, R> {
     private final Group group;
     private final ServiceState<C, R> state;
     private final WriteOptions defaults;
+    private volatile @Nullable GroupUpgrader<C> upgrader;
 
     /** Binds the handler of a group to the node that runs it. */
     public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state) {
@@ -31,6 +32,32 @@ public final class ServiceGroup<C, R> {
         this.group = node.group(name);
         this.state = state;
         this.defaults = WriteOptions.of(node.config().calls().writeTimeout());
+    }
+
+    /**
+     * Starts to raise the group to this build's command level, and returns the action that stops it.
+     *
+     * @param upgrade a command of that level without an effect of its own
+     */
+    public Runnable startUpgrade(C upgrade) {
+        GroupUpgrader<C> made = new GroupUpgrader<>(this, state, upgrade);
+        upgrader = made;
+        return made.start();
+    }
+
+    /** Returns the command level that this replica has reached. A replica that is behind may report too low a level. */
+    public int level() {
+        return state.appliedLevel();
+    }
+
+    /** Returns whether a command is within {@code muster.limits.command-size}. */
+    public boolean fits(C command) {
+        return room(command) >= 0;
+    }
+
+    /** Returns by how many bytes a command could grow within {@code muster.limits.command-size}. */
+    public int room(C command) {
+        return node.config().limits().commandSize() - state.encode(command).length;
     }
 
     /** Returns the node. */
@@ -60,6 +87,16 @@ public final class ServiceGroup<C, R> {
 
     /** Writes a command and waits for its reply. */
     public R call(C command, WriteOptions options) {
+        WorkflowThread.forbid("a service");
+        GroupUpgrader<C> known = upgrader;
+        if (known != null) {
+            known.beforeWrite(options);
+        }
+        return callAtAnyLevel(command, options);
+    }
+
+    /** Like {@link #call}, for a command whose effect is the same at all levels. */
+    public R callAtAnyLevel(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
         return state.reply(group.call(state.encode(command), options));
     }

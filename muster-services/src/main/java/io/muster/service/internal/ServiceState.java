@@ -30,7 +30,6 @@ public final class ServiceState<C, R> implements CommandHandler {
     private final Tables tables;
     private final TypeCodec<C> commands;
     private final TypeCodec<R> replies;
-    private final Counter appliedLevel;
     private volatile long publishedLevel;
     private Class<?> lastCommand = Void.class;
 
@@ -41,7 +40,6 @@ public final class ServiceState<C, R> implements CommandHandler {
         this.tables = logic.tables();
         this.commands = ServiceCodecs.of(commandType);
         this.replies = ServiceCodecs.of(replyType);
-        this.appliedLevel = tables.counter("level");
     }
 
     byte[] encode(C command) {
@@ -63,6 +61,19 @@ public final class ServiceState<C, R> implements CommandHandler {
         return tables;
     }
 
+    /** Returns the level that this replica has reached. Any thread may call it. */
+    int appliedLevel() {
+        return (int) Math.max(1, publishedLevel);
+    }
+
+    int newestLevel() {
+        return logic.level();
+    }
+
+    String kind() {
+        return kind;
+    }
+
     private C decode(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);
         in.integer(1, logic.level());
@@ -82,8 +93,8 @@ public final class ServiceState<C, R> implements CommandHandler {
     public byte[] apply(byte[] bytes, ApplyContext context) {
         C command = decode(bytes);
         lastCommand = command.getClass();
-        if (bytes[0] > appliedLevel.value()) {
-            appliedLevel.set(bytes[0]);
+        tables.reach(bytes[0]);
+        if (bytes[0] > publishedLevel) {
             publishedLevel = bytes[0];
         }
         R reply = logic.apply(command, context);
@@ -165,7 +176,7 @@ public final class ServiceState<C, R> implements CommandHandler {
     @Override
     public void load(InputStream in) {
         tables.load(in);
-        publishedLevel = appliedLevel.value();
+        publishedLevel = tables.level();
         if (publishedLevel > logic.level()) {
             throw new IllegalStateException("the service '" + kind + "' has applied commands of level " + publishedLevel
                     + ", and this build supports " + logic.level() + ": deploy the newer release");

@@ -27,6 +27,7 @@ public final class Tables {
     private final Map<String, Counter> counters = new TreeMap<>();
     private final List<Timers<?>> timers = new ArrayList<>();
     private final Tokens tokens = new Tokens(counter("token"));
+    private final Counter level = counter("level");
 
     /** Declares a table. */
     public <K, V> Table<K, V> table(String name, Class<K> keyType, Class<V> rowType) {
@@ -53,6 +54,16 @@ public final class Tables {
     /** Returns the group's source of fencing tokens. */
     public Tokens tokens() {
         return tokens;
+    }
+
+    /** Returns the highest level of the commands that the group has applied, and at least 1. */
+    public int level() {
+        return (int) Math.max(1, level.value());
+    }
+
+    /** Records that the group applies a command of a level. */
+    public void reach(int applied) {
+        level.set(Math.max(level.value(), applied));
     }
 
     /** Returns the number of rows in all tables, timers included. */

@@ -2,6 +2,7 @@ package io.muster.service.internal;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,16 @@ public final class Timers<K> {
             due.add(key);
         }
         return due;
+    }
+
+    /** Returns a view of the keys whose timers are due, for queries. */
+    public Collection<K> dueAt(Instant now) {
+        return queue.headMap(new Due(now.toEpochMilli(), Long.MAX_VALUE), true).values();
+    }
+
+    /** Returns a view of the keys of all timers, for queries. */
+    public Collection<K> keys() {
+        return queue.values();
     }
 
     /** Returns the number of timers. */

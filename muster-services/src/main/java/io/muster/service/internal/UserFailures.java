@@ -1,5 +1,10 @@
 package io.muster.service.internal;
 
+import io.muster.Host;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.lang.System.Logger.Level;
+
 /** Handles what the application's code throws, which may be any {@link Throwable} and may itself be faulty. */
 public final class UserFailures {
     private UserFailures() {}
@@ -18,6 +23,18 @@ public final class UserFailures {
             return String.valueOf(thrown.toString());
         } catch (Throwable faulty) {
             return thrown.getClass().getName();
+        }
+    }
+
+    /** Logs a message with the stack trace of a failure, or with its class name if it cannot be printed. */
+    public static void log(Host host, Level level, String message, Throwable thrown) {
+        Throwable failure = unlessCrash(thrown);
+        try {
+            // A log handler that fails at this would drop the whole line.
+            failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
+            Driver.LOG.log(level, message, failure);
+        } catch (Throwable faulty) {
+            Driver.LOG.log(level, message + ": " + describe(failure));
         }
     }
 }

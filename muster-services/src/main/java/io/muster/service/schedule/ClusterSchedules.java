@@ -46,6 +46,7 @@ public interface ClusterSchedules {
      * Requests one run as soon as no other is in progress, even during a pause. Requests before its start count as one.
      *
      * @param name the name of the schedule
+     * @throws io.muster.ServiceException if no node is a candidate for the schedule
      */
     void trigger(String name);
 }

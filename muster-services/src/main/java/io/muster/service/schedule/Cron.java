@@ -46,6 +46,7 @@ final class Cron {
             throw new IllegalArgumentException("it has " + (text.isEmpty() ? 0 : fields.size()) + " fields: write"
                     + " [second] minute hour day-of-month month day-of-week [year], in at most 500 characters");
         }
+        checkQuestionMarks(fields);
         if (fields.size() == 5) {
             fields.addFirst("0");
         }
@@ -60,6 +61,31 @@ final class Cron {
         if (atOrAfter(LocalDate.EPOCH.atStartOfDay()) == null) {
             throw new IllegalArgumentException("no date matches it: check the day and the month");
         }
+    }
+
+    /** A question mark outside the day fields shows that the fields are those of another dialect. */
+    private static void checkQuestionMarks(List<String> fields) {
+        int dayOfMonth = fields.size() == 5 ? 2 : 3;
+        List<String> meant = new ArrayList<>(fields);
+        for (int i = 0; i < fields.size(); i++) {
+            if (i != dayOfMonth && i != dayOfMonth + 2) {
+                meant.set(i, fields.get(i).replace('?', '*'));
+            }
+        }
+        if (meant.equals(fields)) {
+            return;
+        }
+        String problem = "only the day of month and the day of week may be '?'. ";
+        if (fields.size() == 6 && (fields.get(2).equals("?") || fields.get(4).equals("?"))) {
+            throw new IllegalArgumentException(problem + "Six fields start with the second here. If these start with"
+                    + " the minute and end with the year, as in AWS EventBridge, write '0 " + String.join(" ", fields)
+                    + "'" + (fields.get(4).matches(".*[0-9].*") ? ", with names for the days of the week" : ""));
+        }
+        if (fields.size() == 5 && fields.get(3).equals("?")) {
+            throw new IllegalArgumentException(problem + "Five fields start with the minute here. If these start with"
+                    + " the second, write '" + String.join(" ", fields) + " *'");
+        }
+        throw new IllegalArgumentException(problem + "For every value, write '" + String.join(" ", meant) + "'");
     }
 
     static Cron parse(String expression) {

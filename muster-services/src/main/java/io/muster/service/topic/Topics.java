@@ -67,7 +67,7 @@ public interface Topics {
     void deleteConsumer(String topic, String consumer);
 
     /**
-     * Deletes a durable topic with its messages and checkpoints. Offsets start at 0 again.
+     * Deletes a durable topic with its messages and checkpoints. Its offsets are then used again.
      *
      * @param topic the topic's name
      * @throws io.muster.ServiceException if there is no such topic

@@ -78,10 +78,10 @@ public final class CollectionTypes {
         return new Shape(
                 name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",
                 access -> switch (name) {
-                    case "map" -> new MapView<>(first, new Slots<>(access, last));
-                    case "set" -> new SetView<>(new MapView<>(first, new Slots<>(access, flags)));
+                    case "map" -> new MapView<>(new Keys<>(access, first), new Slots<>(access, last));
+                    case "set" -> new SetView<>(new MapView<>(new Keys<>(access, first), new Slots<>(access, flags)));
                     case "list" -> new ListView<>(access, last);
-                    case "queue" -> new QueueView<>(access, first, last);
+                    case "queue" -> new QueueView<>(access, new Keys<>(access, first), last);
                     case "ref" -> new RefView<>(new Slots<>(access, last));
                     default -> new OnceView<>(new RefView<>(new Slots<>(access, last)));
                 });

@@ -1,15 +1,20 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +40,7 @@ record DataAccess(
     static final int PAGE_ENTRIES = 256;
     static final int PAGE_BYTES = 1 << 20;
 
+    private static final int HASH_ABOVE = 256;
     private static final Duration TTL_MAX = Duration.ofDays(36_525);
 
     DataAccess readOnly() {
@@ -49,18 +55,61 @@ record DataAccess(
         return new DataAccess(group, table, maxBytes, name, type, other, writable);
     }
 
+    /** Runs a query on a collection whose entries have no time to live. */
     <T extends @Nullable Object> T read(Supplier<T> query) {
-        return group.read(level, () -> {
-            String other = table.otherType(name, type);
-            if (other != null) {
-                throw wrongType(other);
-            }
-            return query.get();
-        });
+        return readLive(null, expired -> query.get());
+    }
+
+    /**
+     * Runs a query, which gets the expired keys that it must treat as absent.
+     *
+     * <p>The clocks of the nodes differ, so only the log can decide for all of them that an entry has expired. A read
+     * that meets a deadline therefore lets the log decide first. It relies on this node's clock if it cannot.
+     *
+     * @param key the only key that the query looks at, or null
+     */
+    <T extends @Nullable Object> T readLive(@Nullable Bytes key, Function<Set<Bytes>, T> query) {
+        if (level == Consistency.LOCAL) {
+            return group.read(level, () -> checked(expired(key), query));
+        }
+        Answer<T> answer = group.<@Nullable Answer<T>>read(
+                level, () -> expired(key).isEmpty() ? new Answer<T>(checked(Set.of(), query)) : null);
+        if (answer != null) {
+            return answer.value();
+        }
+        boolean swept = sweep();
+        return group.read(level, () -> checked(swept && group.level() >= 2 ? Set.of() : expired(key), query));
+    }
+
+    private record Answer<T extends @Nullable Object>(T value) {}
+
+    private Set<Bytes> expired(@Nullable Bytes key) {
+        // A collection of another type is in the way until all its entries have expired.
+        Bytes only = table.otherType(name, type) == null ? key : null;
+        return table.expired(name, only, group.host().clock().instant());
+    }
+
+    private <T extends @Nullable Object> T checked(Set<Bytes> expired, Function<Set<Bytes>, T> query) {
+        String other = table.otherType(name, type);
+        if (other != null && expired.size() < table.keys(name).size()) {
+            throw wrongType(other);
+        }
+        return query.apply(expired);
+    }
+
+    /** Has the log remove the expired entries, and returns whether it answered. */
+    private boolean sweep() {
+        try {
+            group.call(new DataCommand.Tick());
+            return true;
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> "expired entries were not removed: " + e.getMessage());
+            return false;
+        }
     }
 
     int size() {
-        return read(() -> table.keys(name).size());
+        return readLive(null, expired -> table.keys(name).size() - expired.size());
     }
 
     long version() {
@@ -68,12 +117,35 @@ record DataAccess(
     }
 
     CompletableFuture<Long> reaches(long version, Duration timeout) {
-        return group.group().whenApplied(version, timeout);
+        CompletableFuture<Long> reached = new CompletableFuture<>();
+        awaitVersion(version, 0, Waits.deadline(group.host(), timeout), reached);
+        return reached;
+    }
+
+    /** Follows the log, because only a replica that has applied a recovery can tell the index of a version. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
+    private void awaitVersion(long version, long index, long deadline, CompletableFuture<Long> reached) {
+        Duration left = Waits.max(Waits.left(group.host(), deadline), Duration.ofMillis(1));
+        group.group().whenApplied(index, left).whenComplete((applied, failure) -> {
+            if (failure != null) {
+                reached.completeExceptionally(failure);
+            } else if (table.versionOf(applied) >= version) {
+                reached.complete(table.versionOf(applied));
+            } else if (index > 0 && Waits.left(group.host(), deadline).isNegative()) {
+                reached.completeExceptionally(new StaleReadException(
+                        "this node has not reached version " + version + " of '" + name + "' in time",
+                        null,
+                        applied + 1));
+            } else if (!reached.isDone()) {
+                awaitVersion(version, applied + 1, deadline, reached);
+            }
+        });
     }
 
     @Nullable
     Bytes find(Bytes key) {
-        DataTable.Row row = this.<DataTable.@Nullable Row>read(() -> table.find(name, key));
+        DataTable.Row row = this.<DataTable.@Nullable Row>readLive(
+                key, expired -> expired.contains(key) ? null : table.find(name, key));
         return row == null ? null : row.value();
     }
 
@@ -108,8 +180,12 @@ record DataAccess(
 
     /** Replaces a value, where null stands for none, if its bytes are the expected ones. */
     DataReply swap(Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
-        return expected == null
-                ? update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0)
+        if (expected == null) {
+            return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0);
+        }
+        // Two values that each fit a command may not fit it together.
+        return expected.size() > HASH_ABOVE && group.level() >= 2
+                ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, DataCommand.KEEP_TTL)
                 : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
     }
 
@@ -126,7 +202,14 @@ record DataAccess(
     }
 
     void admit(long growth) {
-        if (growth > 0 && table.bytes() + growth > maxBytes) {
+        if (growth <= 0 || table.bytes() + growth <= maxBytes) {
+            return;
+        }
+        if (group.local(() -> table.anyExpired(group.host().clock().instant())) && sweep()) {
+            // This replica may not have applied the removal yet.
+            group.read(table::bytes);
+        }
+        if (table.bytes() + growth > maxBytes) {
             throw new OverloadedException("muster.collections.max-bytes (" + maxBytes + " bytes)", Driver.IDLE, null);
         }
     }

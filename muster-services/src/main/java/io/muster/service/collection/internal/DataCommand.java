@@ -1,5 +1,6 @@
 package io.muster.service.collection.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,10 @@ sealed interface DataCommand {
 
     /** Removes the entries whose time to live has passed. */
     record Tick() implements DataCommand {}
+
+    /** Raises the group to level 2. */
+    @Added(level = 2)
+    record Upgrade() implements DataCommand {}
 
     /** Removes a collection of any type. */
     record Delete(String name) implements DataCommand {}
@@ -39,7 +44,9 @@ sealed interface DataCommand {
         ALWAYS,
         ABSENT,
         PRESENT,
-        EQUAL
+        EQUAL,
+        /** The expected bytes are the SHA-256 hash of the value. Level 2. */
+        SAME_HASH
     }
 
     record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements Typed {}

@@ -31,7 +31,8 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     private final CollectionTypes types = new CollectionTypes();
     private volatile @Nullable Running running;
 
-    private record Running(ServiceGroup<DataCommand, DataReply> group, long maxBytes, TimerDriver timers) {}
+    private record Running(
+            ServiceGroup<DataCommand, DataReply> group, long maxBytes, Runnable stopUpgrade, TimerDriver timers) {}
 
     @Override
     public Map<String, CommandHandler> handlers() {
@@ -45,7 +46,11 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 .number(ConfigKeys.named("muster.collections.max-bytes"))
                 .orElseThrow();
         node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
-        running = new Running(group, maxBytes, TimerDriver.start(group, new DataCommand.Tick()));
+        running = new Running(
+                group,
+                maxBytes,
+                group.startUpgrade(new DataCommand.Upgrade()),
+                TimerDriver.start(group, new DataCommand.Tick()));
     }
 
     private Running running() {
@@ -54,6 +59,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     @Override
     public void stop() {
+        running().stopUpgrade().run();
         running().timers().stop();
     }
 

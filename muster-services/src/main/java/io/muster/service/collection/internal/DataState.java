@@ -33,7 +33,23 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     }
 
     @Override
+    public int level() {
+        return 2;
+    }
+
+    @Override
+    public int level(DataCommand command) {
+        return command instanceof DataCommand.Upgrade
+                        || (command instanceof DataCommand.Update it && it.when() == DataCommand.Condition.SAME_HASH)
+                ? 2
+                : 1;
+    }
+
+    @Override
     public DataReply apply(DataCommand command, ApplyContext context) {
+        if (tables.level() >= 2) {
+            table.advanceTo(context);
+        }
         String other = command instanceof DataCommand.Typed typed ? table.otherType(typed.name(), typed.type()) : null;
         if (other != null) {
             return new DataReply.WrongType(other);
@@ -45,6 +61,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Add add -> add(add, context);
             case DataCommand.Clear clear -> table.removeAll(clear.name(), table.keys(clear.name()), context);
             case DataCommand.Delete delete -> table.removeAll(delete.name(), table.keys(delete.name()), context);
+            case DataCommand.Upgrade upgrade -> DONE;
             case DataCommand.Tick tick -> table.expire(context);
             case DataCommand.Splice splice -> lists.splice(splice, context);
             case DataCommand.Swap swap -> lists.swap(swap, context);
@@ -67,6 +84,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
                     case ABSENT -> row == null;
                     case PRESENT -> row != null;
                     case EQUAL -> row != null && row.value().equals(update.expected());
+                    case SAME_HASH -> row != null && row.value().hash().equals(update.expected());
                 };
         if (!holds) {
             return new DataReply.Unchanged(row == null ? null : row.value());
@@ -114,7 +132,11 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             return new DataReply.Unchanged(null);
         }
         long arrival = row != null && row.priority() == offer.priority() ? row.arrival() : arrivals.next();
-        table.put(offer, offer.key(), new DataTable.Row(value, context.index(), offer.priority(), arrival), context);
+        table.put(
+                offer,
+                offer.key(),
+                new DataTable.Row(value, table.versionOf(context.index()), offer.priority(), arrival),
+                context);
         return table.keys(offer.name()).size() > offer.capacity() ? poll(offer.name(), false, context) : DONE;
     }
 

@@ -3,9 +3,11 @@ package io.muster.service.collection.internal;
 import io.muster.ApplyContext;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of all collections, with what is derived from them. An empty collection leaves nothing behind. */
@@ -28,6 +32,7 @@ final class DataTable {
     private final Table<EntryId, Row> rows;
     private final Timers<EntryId> expiry;
     private final Counter lastEmptied;
+    private final Recoveries recoveries;
     private final Map<String, Content> contents = new HashMap<>();
     /** Local to this replica: the number of watchers of each name. Other changes need no notice. */
     private final Map<String, Integer> watched = new ConcurrentHashMap<>();
@@ -43,7 +48,7 @@ final class DataTable {
     record Row(Bytes value, long version, long priority, long arrival) {}
 
     /** The notice of a change. */
-    record Changed(String name, Bytes key, Bytes value, boolean removed, boolean expired) {}
+    record Changed(String name, Bytes key, Bytes value, boolean removed, boolean expired, long version) {}
 
     /** A position in a queue. */
     record Rank(long priority, long arrival) implements Comparable<Rank> {
@@ -65,6 +70,7 @@ final class DataTable {
         rows = tables.table("entries", EntryId.class, Row.class);
         expiry = tables.timers("expiry", EntryId.class);
         lastEmptied = tables.counter("emptied");
+        recoveries = new Recoveries(tables);
         rows.index(this::index);
     }
 
@@ -112,6 +118,11 @@ final class DataTable {
         return header == null || header.type().equals(type) ? null : header.type();
     }
 
+    /** Returns the version of the changes at a log index. A recovered group uses indexes again, but not versions. */
+    long versionOf(long index) {
+        return recoveries.floor() + index;
+    }
+
     long version(String name) {
         Content content = contents.get(name);
         return content == null
@@ -145,7 +156,7 @@ final class DataTable {
             headers.put(command.name(), new Header(command.type(), 0));
         }
         if (watched.containsKey(command.name())) {
-            context.publish(new Changed(command.name(), key, row.value(), false, false));
+            context.publish(new Changed(command.name(), key, row.value(), false, false, row.version()));
         }
         return before;
     }
@@ -157,7 +168,7 @@ final class DataTable {
         } else if (ttlMillis == 0 && expiry.size() > 0) {
             expiry.cancel(new EntryId(command.name(), key));
         }
-        return put(command, key, new Row(value, context.index(), 0, 0), context);
+        return put(command, key, new Row(value, versionOf(context.index()), 0, 0), context);
     }
 
     @Nullable
@@ -171,15 +182,16 @@ final class DataTable {
             return null;
         }
         expiry.cancel(id);
+        long version = versionOf(context.index());
         Header header = headers.require(id.name());
         if (!contents.containsKey(id.name())) {
             headers.remove(id.name());
-            lastEmptied.set(context.index());
-        } else if (header.lastRemoval() != context.index()) {
-            headers.put(id.name(), new Header(header.type(), context.index()));
+            lastEmptied.set(version);
+        } else if (header.lastRemoval() != version) {
+            headers.put(id.name(), new Header(header.type(), version));
         }
         if (watched.containsKey(id.name())) {
-            context.publish(new Changed(id.name(), id.key(), before.value(), true, expired));
+            context.publish(new Changed(id.name(), id.key(), before.value(), true, expired, version));
         }
         return before;
     }
@@ -188,6 +200,35 @@ final class DataTable {
         List<Bytes> copy = List.copyOf(keys);
         copy.forEach(key -> remove(name, key, context));
         return new DataReply.Count(copy.size());
+    }
+
+    /** Returns whether an entry of any collection has passed its deadline. */
+    boolean anyExpired(Instant now) {
+        return expiry.next().filter(first -> !first.isAfter(now)).isPresent();
+    }
+
+    /** Returns the keys of a collection that have passed their deadline. With a key, only that one is examined. */
+    Set<Bytes> expired(String name, @Nullable Bytes key, Instant now) {
+        if (!anyExpired(now)) {
+            return Set.of();
+        }
+        if (key != null) {
+            return expiry.due(new EntryId(name, key))
+                            .filter(due -> !due.isAfter(now))
+                            .isPresent()
+                    ? Set.of(key)
+                    : Set.of();
+        }
+        return expiry.dueAt(now).stream()
+                .filter(id -> id.name().equals(name))
+                .map(EntryId::key)
+                .collect(Collectors.toSet());
+    }
+
+    /** Prepares for a command, which must neither see an expired entry nor use a version of before a recovery. */
+    void advanceTo(ApplyContext context) {
+        recoveries.record(context);
+        expiry.takeDue(context.time(), Integer.MAX_VALUE).forEach(id -> remove(id, true, context));
     }
 
     DataReply expire(ApplyContext context) {

@@ -11,9 +11,11 @@ import io.muster.service.internal.TypeNames;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +114,35 @@ final class Element<T> {
                     "MUSTER-0831",
                     ServiceException.Reason.MISUSE,
                     "a stored " + name + " does not fit its class: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the test whether stored bytes hold a value. A caller gets copies, so a copy counts as equal even if its
+     * class has no {@code equals}, and even if the class has changed since the bytes were written.
+     */
+    Predicate<Bytes> matcher(Object value) {
+        Bytes encoded = encodeQuery(value);
+        return stored -> {
+            if (stored.equals(encoded)) {
+                return true;
+            }
+            T decoded = decode(stored);
+            return value.equals(decoded) || (encoded != null && Arrays.equals(codec.encode(decoded), encoded.array()));
+        };
+    }
+
+    /** Returns whether the encoding of this type depends on a class that can change. */
+    boolean isRecord() {
+        return raw.isRecord();
+    }
+
+    /** Returns whether this type encodes the stored value to the same bytes. */
+    boolean reproduces(Bytes stored) {
+        try {
+            return Arrays.equals(codec.encode(codec.decode(stored.array())), stored.array());
+        } catch (MalformedValueException e) {
+            return false;
         }
     }
 

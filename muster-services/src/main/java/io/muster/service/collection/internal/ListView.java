@@ -3,7 +3,10 @@ package io.muster.service.collection.internal;
 import io.muster.service.collection.ReplicatedList;
 import io.muster.service.internal.Bytes;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.List;
@@ -12,6 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,8 +125,63 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public E set(int index, E element) {
-        return removed(within(index, splice(index, false, true, List.of(element))))
+        return removed(within(index, replace(index, null, elements.encode(element))))
                 .orElseThrow();
+    }
+
+    /** Replaces an element. Only its growth counts against the bound of all collections. */
+    private DataReply replace(int index, @Nullable Bytes expected, Bytes value) {
+        if (access.table().bytes() + value.size() > access.maxBytes()) {
+            Bytes old =
+                    access.read(() -> ListRows.element(access.table(), name(), Objects.checkIndex(index, localSize())));
+            access.admit((long) value.size() - old.size());
+        }
+        var replacement = new DataCommand.Splice(name(), access.type(), index, false, true, expected, List.of(value));
+        // Two values that each fit a command may not fit it together.
+        return expected == null || access.group().fits(replacement)
+                ? access.write(replacement)
+                : replace(index, null, value);
+    }
+
+    /** Fails rather than overwrite another element, if the list changes meanwhile. */
+    @Override
+    public void replaceAll(UnaryOperator<E> function) {
+        Objects.requireNonNull(function, "function");
+        int index = 0;
+        for (Iterator<Bytes> all = iterator(value -> value); all.hasNext(); index++) {
+            Bytes old = all.next();
+            if (!(replace(index, old, elements.encode(function.apply(elements.decode(old))))
+                    instanceof DataReply.Item)) {
+                throw moved();
+            }
+        }
+    }
+
+    /** Sorts by exchanges, so that neither a failure nor another writer can make it lose or double an element. */
+    @Override
+    public void sort(@Nullable Comparator<? super E> order) {
+        List<E> content = new ArrayList<>();
+        forEach(content::add);
+        Comparator<? super E> effective =
+                order == null ? Collections.<E>reverseOrder().reversed() : order;
+        List<Integer> sources =
+                new ArrayList<>(IntStream.range(0, content.size()).boxed().toList());
+        sources.sort(Comparator.comparing(content::get, effective));
+        for (int start = 0; start < sources.size(); start++) {
+            // Each exchange settles one place of a cycle of the permutation.
+            int place = start;
+            for (int source = sources.set(place, place); source != start; source = sources.set(place, place)) {
+                if (access.write(new DataCommand.Swap(name(), access.type(), place, source))
+                        instanceof DataReply.OutOfRange) {
+                    throw moved();
+                }
+                place = source;
+            }
+        }
+    }
+
+    private ConcurrentModificationException moved() {
+        return new ConcurrentModificationException("the element has moved in '" + name() + "'");
     }
 
     @Override
@@ -133,11 +194,21 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         Runnable limit = access.contentionLimit();
         while (true) {
             try {
-                return super.remove(element);
+                return element != null && removeFirstMatch(elements.matcher(element));
             } catch (ConcurrentModificationException moved) {
                 limit.run();
             }
         }
+    }
+
+    private boolean removeFirstMatch(Predicate<Bytes> matches) {
+        for (Iterator<Bytes> all = iterator(value -> value); all.hasNext(); ) {
+            if (matches.test(all.next())) {
+                all.remove();
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -180,15 +251,31 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     }
 
     @Override
+    public boolean contains(@Nullable Object element) {
+        return indexOf(element) >= 0;
+    }
+
+    @Override
     public int indexOf(@Nullable Object element) {
-        int index = 0;
-        for (E each : this) {
-            if (each.equals(element)) {
-                return index;
-            }
-            index++;
+        return search(element, true);
+    }
+
+    @Override
+    public int lastIndexOf(@Nullable Object element) {
+        return search(element, false);
+    }
+
+    private int search(@Nullable Object element, boolean first) {
+        if (element == null) {
+            return -1;
         }
-        return -1;
+        Predicate<Bytes> matches = elements.matcher(element);
+        int found = -1;
+        int index = 0;
+        for (Iterator<Bytes> all = iterator(value -> value); !(first && found >= 0) && all.hasNext(); index++) {
+            found = matches.test(all.next()) ? index : found;
+        }
+        return found;
     }
 
     @Override
@@ -199,6 +286,10 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     /** Its removal fails rather than remove another element, if the list has changed before that place. */
     @Override
     public Iterator<E> iterator() {
+        return iterator(elements::decode);
+    }
+
+    private <T> Iterator<T> iterator(Function<Bytes, T> decode) {
         AtomicInteger next = new AtomicInteger();
         return new Pages<Bytes>(last -> access.read(() -> Pages.take(
                         IntStream.range(next.get(), localSize())
@@ -207,13 +298,13 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
                 .decoded(
                         value -> {
                             next.incrementAndGet();
-                            return elements.decode(value);
+                            return decode.apply(value);
                         },
                         value -> {
                             var removal = new DataCommand.Splice(
                                     name(), access.type(), next.get() - 1, false, true, value, List.of());
                             if (!(access.write(removal) instanceof DataReply.Item)) {
-                                throw new ConcurrentModificationException("the element has moved in '" + name() + "'");
+                                throw moved();
                             }
                             next.decrementAndGet();
                         });

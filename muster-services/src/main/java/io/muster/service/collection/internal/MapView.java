@@ -19,6 +19,7 @@ import java.util.Spliterator;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, V>, View<ReplicatedMap<K, V>> {
     private final Slots<V> slots;
     private final DataAccess access;
-    private final Element<K> keys;
+    private final Keys<K> keys;
 
-    MapView(Element<K> keys, Slots<V> slots) {
+    MapView(Keys<K> keys, Slots<V> slots) {
         this.keys = keys;
         this.slots = slots;
         this.access = slots.access();
@@ -41,7 +42,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public MapView<K, V> with(DataAccess other) {
-        return new MapView<>(keys, slots.with(other));
+        return new MapView<>(keys.with(other), slots.with(other));
     }
 
     private static <T> T given(@Nullable T value) {
@@ -94,8 +95,9 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
     long addAll(Map<? extends K, ? extends V> entries) {
         List<Bytes> encodedKeys = new ArrayList<>();
         List<Bytes> encodedValues = new ArrayList<>();
+        keys.checkClass();
         entries.forEach((key, value) -> {
-            encodedKeys.add(keys.encode(key));
+            encodedKeys.add(keys.element().encode(key));
             encodedValues.add(slots.values().encode(value));
         });
         access.admit((long) DataTable.ENTRY_OVERHEAD * encodedKeys.size()
@@ -151,9 +153,43 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
-        given(value);
         given(function);
-        return slots.compute(keys.encode(key), present -> present == null ? value : function.apply(present, value));
+        // The function may change its second argument, so each attempt gets a copy.
+        Bytes original = slots.values().encode(value);
+        return slots.compute(
+                keys.encode(key),
+                present -> present == null
+                        ? value
+                        : function.apply(present, slots.values().decode(original)));
+    }
+
+    /** The inherited method compares with the function's argument, and never ends if the function changes it. */
+    @Override
+    public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        given(function);
+        access.checkWritable();
+        for (Iterator<Bytes> all = iterator(DataReply.Item::key); all.hasNext(); ) {
+            Bytes key = all.next();
+            slots.compute(key, present -> present == null ? null : given(function.apply(keys.decode(key), present)));
+        }
+    }
+
+    @Override
+    public boolean containsValue(@Nullable Object value) {
+        Predicate<Bytes> matches = slots.values().matcher(given(value));
+        return Pages.lazily(() -> iterator(DataReply.Item::value)).anyMatch(matches);
+    }
+
+    /** Removes at most {@code max} entries that pass a test. An entry that has changed since its test stays. */
+    private boolean removeMatching(Predicate<DataReply.Item> test, long max) {
+        long removed = 0;
+        for (Iterator<DataReply.Item> all = iterator(item -> item); removed < max && all.hasNext(); ) {
+            DataReply.Item item = all.next();
+            if (test.test(item) && !(access.swap(item.key(), item.value(), null) instanceof DataReply.Unchanged)) {
+                removed++;
+            }
+        }
+        return removed > 0;
     }
 
     @Override
@@ -163,10 +199,11 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     /** Iterates over the entries, each converted by a function. */
     <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
-        return new Pages<DataReply.Item>(last -> access.read(() -> {
+        return new Pages<DataReply.Item>(last -> access.readLive(null, expired -> {
                     NavigableSet<Bytes> all = access.table().keys(name());
                     return Pages.take(
                             Pages.lazily(last == null ? all : all.tailSet(last.key(), false))
+                                    .filter(key -> !expired.contains(key))
                                     .map(key -> new DataReply.Item(
                                             key,
                                             access.table().require(name(), key).value(),
@@ -199,6 +236,26 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
             }
 
             @Override
+            public boolean contains(@Nullable Object value) {
+                return containsValue(value);
+            }
+
+            @Override
+            public boolean remove(@Nullable Object value) {
+                if (value == null) {
+                    return false;
+                }
+                Predicate<Bytes> matches = slots.values().matcher(value);
+                return removeMatching(item -> matches.test(item.value()), 1);
+            }
+
+            @Override
+            public boolean removeIf(Predicate<? super V> filter) {
+                given(filter);
+                return removeMatching(item -> filter.test(slots.values().decode(item.value())), Long.MAX_VALUE);
+            }
+
+            @Override
             public int size() {
                 return access.size();
             }
@@ -215,8 +272,13 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         return new AbstractSet<>() {
             @Override
             public Iterator<Entry<K, V>> iterator() {
-                return MapView.this.iterator(
-                        item -> entry(keys.decode(item.key()), slots.values().decode(item.value())));
+                return MapView.this.iterator(MapView.this::entry);
+            }
+
+            @Override
+            public boolean removeIf(Predicate<? super Entry<K, V>> filter) {
+                given(filter);
+                return removeMatching(item -> filter.test(entry(item)), Long.MAX_VALUE);
             }
 
             @Override
@@ -229,7 +291,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
                 return other instanceof Entry<?, ?> entry
                         && entry.getKey() != null
                         && entry.getValue() != null
-                        && entry.getValue().equals(get(entry.getKey()));
+                        && holds(entry.getKey(), entry.getValue());
             }
 
             @Override
@@ -251,12 +313,18 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         };
     }
 
+    private boolean holds(Object key, Object value) {
+        Bytes bytes = keys.encodeQuery(key);
+        Bytes stored = bytes == null ? null : access.find(bytes);
+        return stored != null && slots.values().matcher(value).test(stored);
+    }
+
     @SuppressWarnings("serial") // a view of a running node is not serializable
-    private Entry<K, V> entry(K key, V value) {
-        return new SimpleEntry<>(key, value) {
+    private Entry<K, V> entry(DataReply.Item item) {
+        return new SimpleEntry<>(keys.decode(item.key()), slots.values().decode(item.value())) {
             @Override
             public V setValue(V next) {
-                slots.exchange(keys.encode(key), DataCommand.Condition.ALWAYS, given(next), DataCommand.KEEP_TTL);
+                slots.exchange(item.key(), DataCommand.Condition.ALWAYS, given(next), DataCommand.KEEP_TTL);
                 return super.setValue(next);
             }
         };

@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicatedPriorityQueue}. */
-record QueueView<K, V>(DataAccess access, Element<K> keys, Element<V> values)
+record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         implements ReplicatedPriorityQueue<K, V>, View<ReplicatedPriorityQueue<K, V>> {
 
     private record Stored(Bytes key, DataTable.Row row) {}
 
     @Override
     public ReplicatedPriorityQueue<K, V> with(DataAccess other) {
-        return new QueueView<>(other, keys, values);
+        return new QueueView<>(other, keys.with(other), values);
     }
 
     private Optional<Item<K, V>> item(DataReply reply) {
@@ -113,7 +113,7 @@ record QueueView<K, V>(DataAccess access, Element<K> keys, Element<V> values)
                 .decoded(
                         stored -> item(DataState.displaced(stored.key(), stored.row()))
                                 .orElseThrow(),
-                        stored -> remove(keys.decode(stored.key())));
+                        stored -> access.update(stored.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 
     private List<Stored> pageAfter(@Nullable Stored last) {

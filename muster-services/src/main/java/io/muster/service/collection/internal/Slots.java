@@ -41,7 +41,7 @@ record Slots<V>(DataAccess access, Element<V> values) {
         Bytes bytes = encode(expected);
         while (access.swap(key, bytes, encode(value)) instanceof DataReply.Unchanged present) {
             bytes = present.value();
-            if (!Objects.equals(expected, values.decodeOrNull(bytes))) {
+            if (expected == null || bytes == null || !values.matcher(expected).test(bytes)) {
                 return false;
             }
             limit.run();

@@ -7,7 +7,9 @@ import io.muster.NotReadyException;
 import io.muster.Subscriber;
 import io.muster.service.collection.Change;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -67,6 +69,20 @@ final class Watch<K, V> implements Subscriber {
 
     @Override
     public void reset(long index) {
+        guarded(this::reportContent);
+    }
+
+    /** The watcher and the classes of its keys and values are user code. */
+    private void guarded(Runnable report) {
+        try {
+            report.run();
+        } catch (Throwable e) {
+            UserFailures.log(
+                    access.group().host(), Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);
+        }
+    }
+
+    private void reportContent() {
         Content content = content();
         if (content != null) {
             covered = content.version();
@@ -80,12 +96,13 @@ final class Watch<K, V> implements Subscriber {
     private @Nullable Content content() {
         while (!closed.get()) {
             try {
-                return access.read(() -> {
+                return access.readLive(null, expired -> {
                     Map<Bytes, Bytes> entries = new LinkedHashMap<>();
                     for (Bytes key : access.table().keys(access.name())) {
                         entries.put(
                                 key, access.table().require(access.name(), key).value());
                     }
+                    entries.keySet().removeAll(expired);
                     return new Content(entries, access.table().version(access.name()));
                 });
             } catch (MusterException e) {
@@ -103,15 +120,19 @@ final class Watch<K, V> implements Subscriber {
 
     @Override
     public void notice(long index, Object notice) {
-        if (index > covered
-                && notice instanceof DataTable.Changed change
+        if (notice instanceof DataTable.Changed change
+                && change.version() > covered
                 && change.name().equals(access.name())) {
-            K key = keys.apply(change.key());
-            V value = values.decode(change.value());
-            watcher.accept(
-                    change.removed()
-                            ? new Change.Removed<>(key, value, change.expired(), index)
-                            : new Change.Put<>(key, value, index));
+            guarded(() -> report(change));
         }
+    }
+
+    private void report(DataTable.Changed change) {
+        K key = keys.apply(change.key());
+        V value = values.decode(change.value());
+        watcher.accept(
+                change.removed()
+                        ? new Change.Removed<>(key, value, change.expired(), change.version())
+                        : new Change.Put<>(key, value, change.version()));
     }
 }

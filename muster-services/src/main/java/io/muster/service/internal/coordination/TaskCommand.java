@@ -1,5 +1,7 @@
 package io.muster.service.internal.coordination;
 
+import io.muster.codec.Added;
+
 /** The commands that change singletons and schedules. Times are milliseconds of log time. */
 public sealed interface TaskCommand extends CoordinationCommand {
     /** One attempt at an occurrence or at a triggered run. */
@@ -23,6 +25,13 @@ public sealed interface TaskCommand extends CoordinationCommand {
     /** Creates a schedule. If its times differ from the stored ones, earlier occurrences do not count. */
     record Declare(String name, long token, String times) implements Fenced {}
 
+    /**
+     * Like {@link Declare}, and also stores from which time the next occurrence is computed. Changed times count from
+     * {@code since}, up to which the holder has recorded the occurrences of the former times.
+     */
+    @Added(level = 2)
+    record Redeclare(String name, long token, String times, boolean fromEnd, long since) implements Fenced {}
+
     /** Records that a run begins. */
     record Started(String name, long token, Run run) implements Fenced {}
 
@@ -37,4 +46,12 @@ public sealed interface TaskCommand extends CoordinationCommand {
 
     /** Requests one run outside the schedule. */
     record Trigger(String name) implements TaskCommand {}
+
+    /** Removes the state of a singleton or schedule that has no holder. */
+    @Added(level = 2)
+    record Forget(String name) implements TaskCommand {}
+
+    /** Raises the group to level 2. */
+    @Added(level = 2)
+    record Upgrade() implements TaskCommand {}
 }

@@ -3,6 +3,7 @@ package io.muster.service.lock.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -74,10 +75,15 @@ public final class Campaign implements AutoCloseable {
             if (hold != null) {
                 hold(hold);
             }
-        } catch (RuntimeException e) {
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Throwable e) {
             boolean passing = e instanceof MusterException failure && failure.retryable();
-            Driver.LOG.log(
-                    passing ? Level.DEBUG : Level.WARNING, "'" + Namespace.plain(name) + "' campaigns again in 1 s", e);
+            UserFailures.log(
+                    host,
+                    passing ? Level.DEBUG : Level.WARNING,
+                    "'" + Namespace.plain(name) + "' campaigns again in 1 s",
+                    e);
             if (!closing()) {
                 host.sleep(Driver.IDLE);
             }

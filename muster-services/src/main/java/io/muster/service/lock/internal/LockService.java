@@ -2,6 +2,7 @@ package io.muster.service.lock.internal;
 
 import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
+import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
@@ -19,8 +20,11 @@ import io.muster.service.lock.Holder;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.lock.Locks;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +107,16 @@ public final class LockService implements Locks {
     public Optional<Holder> holder(String name) {
         String stored = stored(name);
         return group.read(() -> table.holder(stored));
+    }
+
+    /** Returns the first holder of each of these locks that has one, by the name of the lock. */
+    public Map<String, Holder> holders(Collection<String> names, Consistency level) {
+        return group.read(level, () -> {
+            Map<String, Holder> found = new HashMap<>();
+            names.forEach(
+                    name -> table.holder(Namespace.LOCK.qualify(name)).ifPresent(holder -> found.put(name, holder)));
+            return found;
+        });
     }
 
     @Override

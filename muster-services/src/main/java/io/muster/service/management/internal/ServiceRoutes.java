@@ -10,6 +10,7 @@ import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.schedule.TaskStatus;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
 import io.muster.service.workflow.HistoryEntry;
@@ -43,6 +44,19 @@ record ServiceRoutes(Services services) {
                         "singletons", "", "Lists the running singletons.", LockStatus.class, in -> with(Service.LOCKS)
                                 .singletons()
                                 .list()),
+                Route.list(
+                        "tasks",
+                        "",
+                        "Lists the singletons, schedules and durable consumers, also those that no node runs.",
+                        TaskStatus.class,
+                        in -> with(Service.LOCKS).tasks().list()),
+                Route.change(
+                        "tasks/forget",
+                        "kind! name!",
+                        "Removes a singleton or schedule that no node declares.",
+                        in -> with(Service.LOCKS)
+                                .tasks()
+                                .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
                 Route.list("schedules", "", "Lists the schedules.", ScheduleStatus.class, in -> schedules()
                         .list()),
                 Route.list(

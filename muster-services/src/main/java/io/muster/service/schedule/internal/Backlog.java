@@ -4,8 +4,10 @@ import io.muster.service.internal.Waits;
 import io.muster.service.schedule.Misfire;
 import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.Schedule;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +31,32 @@ record Backlog(
 
     /** Returns the first occurrence that has no record. */
     static Optional<Instant> first(Schedule schedule, TaskTable.Progress progress) {
-        boolean fromEnd = schedule.nextRun() == NextRun.FROM_END;
+        return first(schedule, schedule.nextRun() == NextRun.FROM_END, progress);
+    }
+
+    static Optional<Instant> first(Schedule schedule, boolean fromEnd, TaskTable.Progress progress) {
         return schedule.next(Instant.ofEpochMilli(Math.max(progress.cursor(), fromEnd ? progress.lastEnd() : 0)));
+    }
+
+    /** Skips all occurrences from {@code first} to {@code until}, whatever the misfire policy is. */
+    static Backlog skipping(Schedule schedule, Instant first, Instant until, String reason) {
+        Backlog all = of(schedule, first, until, until);
+        return new Backlog(all.count, all.lastSkipped, reason, null);
+    }
+
+    /** Returns the times that {@link Schedule#toString} has described; empty if this build cannot read them. */
+    static Optional<Schedule> parse(String times) {
+        try {
+            int zone = times.lastIndexOf(' ');
+            if (times.startsWith("cron ") && zone > "cron ".length()) {
+                // The first release took a question mark for an asterisk in every field.
+                String expression = times.substring("cron ".length(), zone).replace('?', '*');
+                return Optional.of(Schedule.cron(expression, ZoneId.of(times.substring(zone + 1))));
+            }
+            return Optional.of(Schedule.every(Duration.parse("PT" + times.substring(zone + 1))));
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return Optional.empty();
+        }
     }
 
     /** Divides the occurrences from {@code first} to {@code now}. Those until {@code resumed} fell into a pause. */

@@ -38,7 +38,22 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
     }
 
     @Override
+    public int level() {
+        return 2;
+    }
+
+    @Override
+    public int level(CoordinationCommand command) {
+        return command instanceof TaskCommand.Upgrade
+                        || command instanceof TaskCommand.Redeclare
+                        || command instanceof TaskCommand.Forget
+                ? 2
+                : 1;
+    }
+
+    @Override
     public CoordinationReply apply(CoordinationCommand command, ApplyContext context) {
+        tasks.advanceTo(context);
         return switch (command) {
             case LockCommand lock -> locks.apply(lock, context);
             case TaskCommand task -> tasks.apply(task, context);

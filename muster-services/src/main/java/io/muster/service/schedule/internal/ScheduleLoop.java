@@ -1,27 +1,33 @@
 package io.muster.service.schedule.internal;
 
+import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.lock.internal.Namespace;
 import io.muster.service.lock.internal.Tenure;
+import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.RunRecord;
+import io.muster.service.schedule.Schedule;
 import io.muster.service.schedule.ScheduledRun;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Runs one schedule for one tenure. It records each run in the log before it starts and after it ends. */
 final class ScheduleLoop {
     private static final int ATTEMPTS_MAX = 3;
     private static final int DETAIL_MAX = 300;
+    private static final String RECOVERED = "the cluster was recovered, so it may have run before";
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     /** The longest sleep, which bounds the delay after a step of the clock or a lost notice. */
@@ -34,10 +40,20 @@ final class ScheduleLoop {
     private final String name;
     private final long token;
     private final LogClock clock;
+    private final Schedule schedule;
+    private final boolean fromEnd;
+
+    /** Whether the operator wants to run what may have run before a recovery. */
+    private final boolean repeatsAfterRecovery;
     /** Whether this node's replica may lack the loop's last command. */
     private boolean behind;
 
-    private record View(TaskTable.Progress progress, TaskTable.Control control) {}
+    private record View(
+            TaskTable.Progress progress,
+            Optional<Boolean> fromEnd,
+            TaskTable.Control control,
+            long recoveredAt,
+            Instant logTime) {}
 
     ScheduleLoop(
             ServiceGroup<CoordinationCommand, CoordinationReply> group,
@@ -51,11 +67,21 @@ final class ScheduleLoop {
         this.name = tenure.hold().name();
         this.token = tenure.hold().token();
         this.clock = new LogClock(group.host());
+        this.schedule = registration.schedule();
+        this.fromEnd = schedule.nextRun() == NextRun.FROM_END;
+        this.repeatsAfterRecovery = group.node()
+                .config()
+                .text(ConfigKeys.named("muster.scheduling.after-recovery"))
+                .orElseThrow()
+                .equals("run");
     }
 
     void run() throws InterruptedException {
         tenure.onCancel(registration.changed()::signal);
-        if (!write(new TaskCommand.Declare(name, token, registration.schedule().toString()))) {
+        // Declaring the stored times changes nothing, and tells the log time.
+        String times = group.read(() -> table.progress(name).map(TaskTable.Progress::times))
+                .orElse(schedule.toString());
+        if (!write(new TaskCommand.Declare(name, token, times))) {
             return;
         }
         while (!tenure.cancelled()) {
@@ -70,49 +96,137 @@ final class ScheduleLoop {
     private void step() throws InterruptedException {
         View view = group.read(
                 behind ? Consistency.LINEARIZABLE : Consistency.LOCAL,
-                () -> new View(table.progress(name).orElseThrow(), table.control(name)));
+                () -> new View(
+                        table.progress(name).orElseThrow(),
+                        table.fromEnd(name),
+                        table.control(name),
+                        table.recoveredAt(),
+                        table.logTime()));
         behind = false;
+        clock.atLeast(view.logTime());
         TaskCommand.Run unfinished = view.progress().running();
         if (unfinished != null) {
-            recover(unfinished);
+            recover(unfinished, view);
+        } else if (!view.progress().times().equals(schedule.toString())
+                || (group.level() >= 2 && !view.fromEnd().equals(Optional.of(fromEnd)))) {
+            redeclare(view);
         } else if (view.control().triggered() != 0) {
-            execute(new TaskCommand.Run(view.control().triggered(), 1, true));
+            runTriggered(view);
         } else {
-            Instant first =
-                    Backlog.first(registration.schedule(), view.progress()).orElse(null);
+            Instant first = Backlog.first(schedule, view.progress()).orElse(null);
             Instant now = clock.now();
             if (first == null || view.control().paused()) {
                 registration.changed().await(RECHECK);
             } else if (first.isAfter(now)) {
-                registration.changed().await(Waits.min(RECHECK, Duration.between(now, first)));
+                Duration longest = clock.lags() ? Driver.IDLE : RECHECK;
+                registration.changed().await(Waits.min(longest, Duration.between(now, first)));
             } else {
-                catchUp(first, now, Instant.ofEpochMilli(view.control().resumed()));
+                catchUp(first, now, view);
             }
         }
     }
 
-    private void recover(TaskCommand.Run run) throws InterruptedException {
-        if (registration.schedule().rerun() && run.attempt() < ATTEMPTS_MAX) {
-            execute(new TaskCommand.Run(run.time(), run.attempt() + 1, run.triggered()));
+    /** Records the due occurrences that the new declaration would lose, and then replaces the stored one. */
+    private void redeclare(View view) throws InterruptedException {
+        TaskTable.Progress progress = view.progress();
+        Instant now = clock.now();
+        boolean sameTimes = progress.times().equals(schedule.toString());
+        Instant until = sameTimes ? Instant.ofEpochMilli(fromEnd ? progress.lastEnd() : 0) : now;
+        Schedule former = Backlog.parse(progress.times()).orElse(null);
+        if (former == null) {
+            String detail = "this node cannot read the former times, so their occurrences were not counted";
+            long end = Math.max(now.toEpochMilli(), progress.cursor() + 1);
+            if (!write(new TaskCommand.Skipped(name, token, progress.cursor() + 1, end, 0, detail))) {
+                return;
+            }
+        } else {
+            Instant first = Backlog.first(former, view.fromEnd().orElse(fromEnd), progress)
+                    .orElse(null);
+            if (first != null && !first.isAfter(until)) {
+                Backlog lost = Backlog.skipping(former, first, until, "the schedule was changed");
+                boolean more = former.next(lost.lastSkipped())
+                        .filter(next -> !next.isAfter(until))
+                        .isPresent();
+                if (!skip(first, lost) || more) {
+                    return;
+                }
+            }
+        }
+        write(
+                group.level() >= 2
+                        ? new TaskCommand.Redeclare(name, token, schedule.toString(), fromEnd, now.toEpochMilli())
+                        : new TaskCommand.Declare(name, token, schedule.toString()));
+    }
+
+    /** Decides about a run that an earlier holder has begun. */
+    private void recover(TaskCommand.Run run, View view) throws InterruptedException {
+        int firstAttempt = firstAttempt(run.time(), view);
+        if (run.attempt() == 0) {
+            end(run, RunRecord.Outcome.SKIPPED, RECOVERED);
+        } else if (run.time() < view.recoveredAt() && !(repeatsAfterRecovery && schedule.rerun())) {
+            if (end(run, RunRecord.Outcome.LOST, "the cluster was recovered, so its outcome is unknown")) {
+                Driver.LOG.log(Level.WARNING, describe(run) + " is lost: the cluster was recovered, and lacks its end");
+            }
+        } else if (run.attempt() < firstAttempt || mayRepeat(run)) {
+            execute(new TaskCommand.Run(run.time(), Math.max(firstAttempt, run.attempt() + 1), run.triggered()));
         } else if (end(run, RunRecord.Outcome.LOST, "its node failed or lost its lease")) {
             Driver.LOG.log(Level.WARNING, describe(run) + " is lost: its node failed during attempt " + run.attempt());
         }
     }
 
-    private void catchUp(Instant first, Instant now, Instant resumed) throws InterruptedException {
-        Backlog backlog = Backlog.of(registration.schedule(), first, now, resumed);
-        boolean recorded = backlog.count() == 0
-                || write(new TaskCommand.Skipped(
-                        name,
-                        token,
-                        first.toEpochMilli(),
-                        backlog.lastSkipped().toEpochMilli(),
-                        backlog.count(),
-                        backlog.reason()));
+    /** The entries that a recovery has lost may have used all the usual attempts. */
+    private static int firstAttempt(long time, View view) {
+        return time < view.recoveredAt() ? ATTEMPTS_MAX + 1 : 1;
+    }
+
+    private boolean mayRepeat(TaskCommand.Run run) {
+        return schedule.rerun() && run.attempt() % ATTEMPTS_MAX != 0;
+    }
+
+    private void runTriggered(View view) throws InterruptedException {
+        long time = view.control().triggered();
+        if (time >= view.recoveredAt() || repeatsAfterRecovery) {
+            execute(new TaskCommand.Run(time, firstAttempt(time, view), true));
+        } else if (write(new TaskCommand.Started(name, token, new TaskCommand.Run(time, 0, true)))) {
+            // The next step records attempt 0 as skipped.
+            logSkipped("the run that was triggered at " + Instant.ofEpochMilli(time));
+        }
+    }
+
+    private void catchUp(Instant first, Instant now, View view) throws InterruptedException {
+        if (first.toEpochMilli() < view.recoveredAt() && !repeatsAfterRecovery) {
+            Backlog doubtful =
+                    Backlog.skipping(schedule, first, Instant.ofEpochMilli(view.recoveredAt() - 1), RECOVERED);
+            if (skip(first, doubtful)) {
+                logSkipped(doubtful.count() + " occurrences from " + first + " to " + doubtful.lastSkipped());
+            }
+            return;
+        }
+        Backlog backlog = Backlog.of(
+                schedule, first, now, Instant.ofEpochMilli(view.control().resumed()));
+        boolean recorded = backlog.count() == 0 || skip(first, backlog);
         // Without another look at the clock, so that a schedule that is faster than a write still runs.
         if (recorded && backlog.toRun() != null && !tenure.cancelled()) {
-            execute(new TaskCommand.Run(backlog.toRun().toEpochMilli(), 1, false));
+            long time = backlog.toRun().toEpochMilli();
+            execute(new TaskCommand.Run(time, firstAttempt(time, view), false));
         }
+    }
+
+    private boolean skip(Instant first, Backlog backlog) throws InterruptedException {
+        return write(new TaskCommand.Skipped(
+                name,
+                token,
+                first.toEpochMilli(),
+                backlog.lastSkipped().toEpochMilli(),
+                backlog.count(),
+                backlog.reason()));
+    }
+
+    private void logSkipped(String what) {
+        Driver.LOG.log(
+                Level.WARNING,
+                "MUSTER-0809 schedule '" + Namespace.plain(name) + "' skips " + what
+                        + ", which may have run before the cluster was recovered: trigger a run if one is missing");
     }
 
     private void execute(TaskCommand.Run run) throws InterruptedException {
@@ -130,9 +244,16 @@ final class ScheduleLoop {
         }
         if (failure == null) {
             end(run, RunRecord.Outcome.OK, "");
+        } else if (tenure.cancelled() && mayRepeat(run)) {
+            // The stop may be the cause, as when the run is told to end or its connection pool is closing.
+            UserFailures.log(
+                    group.host(),
+                    Level.INFO,
+                    describe(run) + " failed while ending, and the next holder repeats it",
+                    failure);
         } else {
-            Driver.LOG.log(Level.WARNING, describe(run) + " failed", failure);
-            end(run, RunRecord.Outcome.FAILED, Names.shown(failure.toString(), DETAIL_MAX));
+            UserFailures.log(group.host(), Level.WARNING, describe(run) + " failed", failure);
+            end(run, RunRecord.Outcome.FAILED, Names.shown(UserFailures.describe(failure), DETAIL_MAX));
         }
     }
 
@@ -142,7 +263,11 @@ final class ScheduleLoop {
     }
 
     private boolean end(TaskCommand.Run run, RunRecord.Outcome outcome, String detail) throws InterruptedException {
-        return write(new TaskCommand.Ended(name, token, run, outcome.name(), detail));
+        TaskCommand.Ended ended = new TaskCommand.Ended(name, token, run, outcome.name(), detail);
+        for (int length = detail.length() / 2; length > 0 && !group.fits(ended); length /= 2) {
+            ended = new TaskCommand.Ended(name, token, run, outcome.name(), Names.shown(detail, length));
+        }
+        return write(ended);
     }
 
     /** Repeats a command until the cluster answers or the tenure is aborted, and returns whether it took effect. */

@@ -63,6 +63,10 @@ final class ScheduleService implements ClusterSchedules {
                 Objects.requireNonNull(schedule, "schedule"),
                 Objects.requireNonNull(task, "task"),
                 new Wakeup(group.host()));
+        if (!group.fits(new TaskCommand.Redeclare(stored, Long.MAX_VALUE, schedule.toString(), true, Long.MAX_VALUE))) {
+            throw new IllegalArgumentException("the name and the times of schedule '" + Names.shown(name, 40)
+                    + "' exceed muster.limits.command-size: shorten them, or raise it");
+        }
         if (registered.putIfAbsent(stored, made) != null) {
             throw new IllegalArgumentException(
                     "the schedule '" + name + "' is already registered on this node: use another name");
@@ -151,7 +155,15 @@ final class ScheduleService implements ClusterSchedules {
 
     @Override
     public void trigger(String name) {
-        group.call(new TaskCommand.Trigger(existing(name)));
+        String stored = existing(name);
+        if (!registered.containsKey(stored)
+                && group.read(() -> state.locks().holder(stored)).isEmpty()) {
+            throw new ServiceException(
+                    "MUSTER-0808",
+                    ServiceException.Reason.CONFLICT,
+                    "no node runs the schedule '" + name + "', so it was not triggered: start a node that declares it");
+        }
+        group.call(new TaskCommand.Trigger(stored));
     }
 
     void stop() {

@@ -2,9 +2,9 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
@@ -86,21 +86,33 @@ final class SingletonService implements ClusterSingletons {
         });
         if (tenure.cancelled()) {
             if (failure != null && !(failure instanceof InterruptedException)) {
-                Driver.LOG.log(
-                        Level.WARNING, "MUSTER-0806 singleton '" + context.name() + "' failed while ending", failure);
+                UserFailures.log(
+                        host,
+                        Level.WARNING,
+                        "MUSTER-0806 singleton '" + context.name() + "' failed while ending",
+                        failure);
             }
             return;
         }
         int before = last == null || !Waits.left(host, stableAt).isPositive() ? 0 : last.failures();
         int failures = failure == null ? 0 : before + 1;
         if (failure != null) {
-            Driver.LOG.log(
+            UserFailures.log(
+                    host,
                     Level.WARNING,
                     "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"
                             + " again in " + backoff(failures).toSeconds() + " s",
                     failure);
         }
         group.call(new TaskCommand.Exited(name, context.token(), failures));
+    }
+
+    /** Returns whether the holder of a singleton still waits after its failure. */
+    static boolean backsOff(TaskTable.Exit last, Instant now) {
+        return last.failures() > 0
+                && Instant.ofEpochMilli(last.time())
+                        .plus(backoff(last.failures()))
+                        .isAfter(now);
     }
 
     private static Duration backoff(int failures) {

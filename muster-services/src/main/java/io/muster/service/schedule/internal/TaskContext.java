@@ -40,7 +40,7 @@ class TaskContext implements SingletonContext {
         try {
             code.call();
             return null;
-        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
+        } catch (Throwable e) {
             return e;
         } finally {
             // User code may leave the flag set; the tenure knows whether the interrupt was Muster's.

@@ -25,7 +25,12 @@ public final class TaskModule implements ServiceModule {
     private volatile @Nullable Running running;
 
     private record Running(
-            LockService locks, SingletonService singletons, ScheduleService schedules, TimerDriver timers) {}
+            LockService locks,
+            SingletonService singletons,
+            ScheduleService schedules,
+            TaskInventory inventory,
+            Runnable stopUpgrade,
+            TimerDriver timers) {}
 
     @Override
     public Map<String, CommandHandler> handlers() {
@@ -36,11 +41,14 @@ public final class TaskModule implements ServiceModule {
     public void start(MusterNode node) {
         ServiceGroup<CoordinationCommand, CoordinationReply> group =
                 new ServiceGroup<>(node, CoordinationState.GROUP, handler);
+        Runnable stopUpgrade = group.startUpgrade(new TaskCommand.Upgrade());
         LockService locks = new LockService(group, state.locks());
         running = new Running(
                 locks,
                 new SingletonService(group, state, locks),
                 new ScheduleService(group, state, locks),
+                new TaskInventory(group, state),
+                stopUpgrade,
                 TimerDriver.start(group, new TaskCommand.Tick()));
     }
 
@@ -63,6 +71,11 @@ public final class TaskModule implements ServiceModule {
         return running().schedules();
     }
 
+    /** Returns the states of the singletons and schedules of the started node. */
+    public TaskInventory inventory() {
+        return running().inventory();
+    }
+
     @Override
     public void drain(Duration grace) {
         running().locks().drain(grace);
@@ -72,6 +85,7 @@ public final class TaskModule implements ServiceModule {
     public void stop() {
         running().locks().stop();
         running().schedules().stop();
+        running().stopUpgrade().run();
         running().timers().stop();
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.ApplyContext;
+import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -9,7 +10,9 @@ import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.internal.coordination.TaskCommand.Run;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockTable;
+import io.muster.service.lock.internal.Namespace;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,13 +30,19 @@ final class TaskTable {
 
     private static final Duration ABANDONED_AFTER = Duration.ofDays(30);
 
+    private final Tables tables;
     private final LockTable locks;
+    private final Recoveries recoveries;
+    private final Table<String, Boolean> fromEnd;
     private final Table<String, Exit> exits;
     private final Table<String, Progress> schedules;
     private final Table<String, Control> controls;
     private final Table<RecordId, RecordRow> records;
     private final Timers<String> abandoned;
     private final TreeSet<String> names = new TreeSet<>();
+
+    /** Local to this replica: the log time of the last command that it has applied. */
+    private Instant logTime = Instant.EPOCH;
 
     /** The last end of a singleton, with its number of failures in a row. */
     record Exit(long time, int failures) {}
@@ -81,7 +90,10 @@ final class TaskTable {
     record RecordId(String name, long number) {}
 
     TaskTable(Tables tables, LockTable locks) {
+        this.tables = tables;
         this.locks = locks;
+        this.recoveries = new Recoveries(tables);
+        this.fromEnd = tables.table("from-end", String.class, Boolean.class);
         this.exits = tables.table("exits", String.class, Exit.class);
         this.schedules = tables.table("schedules", String.class, Progress.class);
         this.controls = tables.table("controls", String.class, Control.class);
@@ -96,9 +108,18 @@ final class TaskTable {
         });
     }
 
+    /** Notes the time of a command of the group, and a recovery before it. */
+    void advanceTo(ApplyContext context) {
+        logTime = context.time();
+        recoveries.record(context);
+    }
+
     CoordinationReply apply(TaskCommand command, ApplyContext context) {
         return switch (command) {
             case TaskCommand.Tick tick -> removeAbandoned(context);
+            case TaskCommand.Upgrade upgrade -> new CoordinationReply.Done(now(context));
+            case TaskCommand.Forget forget ->
+                removeIfVacant(forget.name()) ? new CoordinationReply.Done(now(context)) : new CoordinationReply.Busy();
             case TaskCommand.Fenced fenced -> applyFenced(fenced, context);
             case TaskCommand.Pause pause -> pause(pause, context);
             case TaskCommand.Trigger trigger -> trigger(trigger.name(), context);
@@ -122,6 +143,17 @@ final class TaskTable {
             case TaskCommand.Declare declare -> {
                 if (!progress.times().equals(declare.times())) {
                     schedules.put(name, new Progress(declare.times(), now, 0, progress.running(), progress.recorded()));
+                }
+            }
+            case TaskCommand.Redeclare declare -> {
+                if (declare.since() > now) {
+                    return new CoordinationReply.Early(now);
+                }
+                fromEnd.put(name, declare.fromEnd());
+                if (!progress.times().equals(declare.times())) {
+                    long cursor = Math.max(progress.cursor(), declare.since());
+                    schedules.put(
+                            name, new Progress(declare.times(), cursor, 0, progress.running(), progress.recorded()));
                 }
             }
             case TaskCommand.Started started -> {
@@ -199,7 +231,9 @@ final class TaskTable {
 
     private CoordinationReply trigger(String name, ApplyContext context) {
         Control control = control(name);
-        long time = control.triggered() == 0 ? now(context) : control.triggered();
+        // A request from before a recovery is skipped, so a new one must not count as that one.
+        boolean pending = control.triggered() != 0 && control.triggered() >= recoveries.millis();
+        long time = pending ? control.triggered() : now(context);
         return change(name, new Control(control.paused(), control.resumed(), time), context);
     }
 
@@ -213,21 +247,29 @@ final class TaskTable {
     }
 
     void vacated(String name, ApplyContext context) {
-        if (exits.find(name) != null || schedules.find(name) != null || controls.find(name) != null) {
+        // The timer is also what lists a singleton that has lost its last candidate.
+        boolean listed = tables.level() >= 2 && Namespace.SINGLETON.contains(name);
+        if (listed || exits.find(name) != null || schedules.find(name) != null || controls.find(name) != null) {
             abandoned.set(name, context.time().plus(ABANDONED_AFTER));
         }
     }
 
     private CoordinationReply removeAbandoned(ApplyContext context) {
-        for (String name : abandoned.takeDue(context.time(), Timers.PER_TICK)) {
-            if (locks.holder(name).isEmpty()) {
-                exits.remove(name);
-                controls.remove(name);
-                recordIds(name).forEach(records::remove);
-                schedules.remove(name);
-            }
-        }
+        abandoned.takeDue(context.time(), Timers.PER_TICK).forEach(this::removeIfVacant);
         return new CoordinationReply.Done(now(context));
+    }
+
+    private boolean removeIfVacant(String name) {
+        if (locks.holder(name).isEmpty()) {
+            exits.remove(name);
+            controls.remove(name);
+            recordIds(name).forEach(records::remove);
+            schedules.remove(name);
+            fromEnd.remove(name);
+            abandoned.cancel(name);
+            return true;
+        }
+        return false;
     }
 
     private List<RecordId> recordIds(String name) {
@@ -255,6 +297,26 @@ final class TaskTable {
     /** Returns the records of a schedule, oldest first. */
     List<RecordRow> records(String name) {
         return recordIds(name).stream().map(records::require).toList();
+    }
+
+    /** Returns whether a schedule was declared to count from the end of a run; empty if level 1 declared it. */
+    Optional<Boolean> fromEnd(String name) {
+        return Optional.ofNullable(fromEnd.find(name));
+    }
+
+    /** Returns the log time of the last recovery, or 0. */
+    long recoveredAt() {
+        return recoveries.millis();
+    }
+
+    /** Returns a time that the log has reached. */
+    Instant logTime() {
+        return logTime;
+    }
+
+    /** Returns the stored names of the singletons that have lost their last candidate in the last 30 days. */
+    List<String> vacatedSingletons() {
+        return abandoned.keys().stream().filter(Namespace.SINGLETON::contains).toList();
     }
 
     /** Returns the stored names of all schedules, in order. */

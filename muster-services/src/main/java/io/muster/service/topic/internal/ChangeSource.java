@@ -5,6 +5,7 @@ import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Recoveries;
 import io.muster.service.topic.internal.EventOutbox.Saved;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -70,7 +71,8 @@ public final class ChangeSource implements CommandHandler {
     private void record(Object event, ApplyContext context) {
         ordinal = index == context.index() ? ordinal + 1 : 0;
         index = context.index();
-        EventPosition position = new EventPosition(context.time().toEpochMilli(), index, ordinal);
+        EventPosition position =
+                new EventPosition(context.time().toEpochMilli(), index, ordinal, Recoveries.numberOf(context.term()));
         for (Feed feed : feeds) {
             try {
                 if (feed.events.isInstance(event)) {

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.lock.Held;
@@ -12,6 +13,7 @@ import io.muster.service.topic.internal.TopicTables.Page;
 import io.muster.service.topic.internal.TopicTables.Party;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,9 +45,13 @@ final class DurableConsumer<T> {
         return topic.name();
     }
 
-    /** The length keeps the names apart, whatever characters they contain. */
     String lockName() {
-        return "muster-consumer/" + topic.name().length() + "/" + topic.name() + "/" + name;
+        return lockName(topic.name(), name);
+    }
+
+    /** The length keeps the names apart, whatever characters they contain. */
+    static String lockName(String topic, String consumer) {
+        return "muster-consumer/" + topic.length() + "/" + topic + "/" + consumer;
     }
 
     void wake() {
@@ -79,11 +85,12 @@ final class DurableConsumer<T> {
 
     private void log(Exception e) {
         boolean passing = e instanceof MusterException failure && failure.retryable();
-        Driver.LOG.log(
+        UserFailures.log(
+                group.host(),
                 passing ? Level.DEBUG : Level.WARNING,
                 "MUSTER-0949 consumer '" + name + "' of topic '" + topic.name() + "' tries again in " + retry.toMillis()
                         + " ms: " + e.getMessage(),
-                e instanceof HandlerFailure ? e.getCause() : e);
+                e instanceof HandlerFailure ? Objects.requireNonNull(e.getCause()) : e);
     }
 
     private Optional<Page> page(int limit) {
@@ -132,8 +139,11 @@ final class DurableConsumer<T> {
                                 + "': raise the retention, or use the policy REFUSE");
             }
             handler.handle(message);
-        } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
-            throw new HandlerFailure(page.first() + position, e);
+        } catch (Throwable e) {
+            throw new HandlerFailure(page.offset(position), e);
+        } finally {
+            // An interrupt that the handler leaves behind would end this loop. The loss of the lock ends it anyway.
+            Thread.interrupted();
         }
     }
 

@@ -43,7 +43,7 @@ record DurableView<T>(
             throw new IllegalArgumentException(limit + " messages from offset " + offset + ": use 1 to " + PAGE_MAX
                     + " messages and an offset from 0");
         }
-        Page page = query(() -> tables.page(name, offset, limit));
+        Page page = query(() -> tables.page(name, tables.offsets(name).position(offset), limit));
         return IntStream.range(0, page.messages().size())
                 .mapToObj(i -> message(page, i))
                 .toList();
@@ -64,7 +64,7 @@ record DurableView<T>(
         Stored stored = page.messages().get(position);
         long missed = position == 0 ? page.first() - page.wanted() : 0;
         return new TopicMessage<>(
-                page.first() + position, Instant.ofEpochMilli(stored.millis()), type.decode(stored.value()), missed);
+                page.offset(position), Instant.ofEpochMilli(stored.millis()), type.decode(stored.value()), missed);
     }
 
     @Override

@@ -1,15 +1,21 @@
 package io.muster.service.topic.internal;
 
+import io.muster.codec.Added;
 import java.util.Comparator;
 
 /**
- * Identifies an event of a group, in the same way on all replicas. Log time comes first, because a restored cluster
- * uses log indexes again.
+ * Identifies an event of a group, in the same way on all replicas. The number of the group's recovery comes first,
+ * because a recovered group uses log indexes again, and its log time may be behind that of the entries that it lost.
  */
-record EventPosition(long millis, long index, int ordinal) implements Comparable<EventPosition> {
-    static final EventPosition START = new EventPosition(0, 0, 0);
+record EventPosition(
+        long millis,
+        long index,
+        int ordinal,
+        @Added(level = 2) long recovery) implements Comparable<EventPosition> {
+    static final EventPosition START = new EventPosition(0, 0, 0, 0);
 
-    private static final Comparator<EventPosition> ORDER = Comparator.comparingLong(EventPosition::millis)
+    private static final Comparator<EventPosition> ORDER = Comparator.comparingLong(EventPosition::recovery)
+            .thenComparingLong(EventPosition::millis)
             .thenComparingLong(EventPosition::index)
             .thenComparingInt(EventPosition::ordinal);
 

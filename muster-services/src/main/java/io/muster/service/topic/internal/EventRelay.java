@@ -1,10 +1,12 @@
 package io.muster.service.topic.internal;
 
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,9 @@ import java.util.Map;
 /** Moves the events of one group from its outbox to their topics. Only the group's leader sends; all nodes trim. */
 final class EventRelay {
     private static final Duration WHILE_WAITING = Duration.ofMillis(100);
+
+    /** The most by which the encoded length of a byte string grows with its content. */
+    private static final int LENGTH_BYTES = 4;
 
     private final ServiceGroup<TopicCommand, TopicReply> topics;
     private final TopicTables tables;
@@ -70,8 +75,13 @@ final class EventRelay {
         return retryAt == null || retryAt - topics.host().nanoTime() <= 0;
     }
 
-    private boolean send(EventOutbox.Target target, List<TopicCommand.Event> events) {
-        TopicReply reply = topics.call(new TopicCommand.Relay(target.topic(), target.type(), source, events, totalMax));
+    private boolean send(EventOutbox.Target target, List<TopicCommand.Event> waiting) {
+        List<TopicCommand.Event> events = waiting;
+        while (events.size() > 1 && !topics.fits(relay(target, events))) {
+            events = events.subList(0, events.size() / 2);
+        }
+        TopicCommand.Relay relay = relay(target, events);
+        TopicReply reply = topics.fits(relay) ? topics.call(relay) : sendInPieces(target, events.getFirst());
         if (reply.kind() == TopicReply.Kind.DONE) {
             refused.remove(target.topic());
             outbox.after(target, events.getLast().position());
@@ -84,5 +94,31 @@ final class EventRelay {
                             + reply.kind() + ": " + reply.text());
         }
         return false;
+    }
+
+    private TopicCommand.Relay relay(EventOutbox.Target target, List<TopicCommand.Event> events) {
+        return new TopicCommand.Relay(target.topic(), target.type(), source, events, totalMax);
+    }
+
+    private TopicReply sendInPieces(EventOutbox.Target target, TopicCommand.Event event) {
+        int size = event.value().size();
+        int room = topics.room(piece(target, event, size, size)) - LENGTH_BYTES;
+        if (room < 1 || topics.level() < 2) {
+            return TopicReply.refused(
+                    TopicReply.Kind.TOO_LARGE,
+                    "an event of " + size + " bytes exceeds muster.limits.command-size: raise it"
+                            + (room < 1 ? "" : ", or upgrade all members"));
+        }
+        TopicReply reply = TopicReply.DONE;
+        for (int at = 0; at < size && reply.kind() == TopicReply.Kind.DONE; at += room) {
+            reply = topics.call(piece(target, event, at, Math.min(size, at + room)));
+        }
+        return reply;
+    }
+
+    private TopicCommand.Piece piece(EventOutbox.Target target, TopicCommand.Event event, int from, int to) {
+        byte[] all = event.value().array();
+        var part = new TopicCommand.Event(event.position(), Bytes.of(Arrays.copyOfRange(all, from, to)));
+        return new TopicCommand.Piece(target.topic(), target.type(), source, part, from, to == all.length, totalMax);
     }
 }

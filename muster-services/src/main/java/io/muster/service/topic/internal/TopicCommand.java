@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.Retention;
 import java.util.List;
@@ -27,6 +28,15 @@ sealed interface TopicCommand {
     record Delete(String topic) implements TopicCommand {}
 
     record Tick() implements TopicCommand {}
+
+    /** Raises the group to level 2. */
+    @Added(level = 2)
+    record Upgrade() implements TopicCommand {}
+
+    /** Carries the bytes from {@code at} of an event that exceeds one command. The last piece relays the event. */
+    @Added(level = 2)
+    record Piece(String topic, String type, String source, Event part, int at, boolean last, long totalMax)
+            implements TopicCommand {}
 
     record Event(EventPosition position, Bytes value) {}
 }

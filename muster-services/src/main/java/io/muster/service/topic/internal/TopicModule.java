@@ -1,12 +1,15 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ConfigKeys;
+import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
+import io.muster.service.schedule.TaskStatus;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
@@ -15,9 +18,11 @@ import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +56,7 @@ public final class TopicModule implements ServiceModule, Topics {
         Consumers consumers = new Consumers(locks.get());
         TransientHub hub = new TransientHub(node);
         onStop.addAll(List.of(
+                group.startUpgrade(new TopicCommand.Upgrade()),
                 TimerDriver.start(group, new TopicCommand.Tick())::stop,
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
@@ -122,6 +128,27 @@ public final class TopicModule implements ServiceModule, Topics {
                 .sorted()
                 .map(name -> tables.status(name, ""))
                 .toList());
+    }
+
+    /** Returns whether a node runs each durable consumer, by topic and name. */
+    public List<TaskStatus> consumers(Consistency level) {
+        Map<String, String> byLock = new LinkedHashMap<>();
+        running().group.read(level, () -> {
+            for (String topic : tables.topicsWithConsumers()) {
+                tables.consumers(topic)
+                        .keySet()
+                        .forEach(name -> byLock.put(DurableConsumer.lockName(topic, name), topic + "/" + name));
+            }
+            return true;
+        });
+        Map<String, Holder> holders = locks.get().holders(byLock.keySet(), level);
+        List<TaskStatus> all = new ArrayList<>();
+        byLock.forEach((lock, name) -> {
+            Optional<String> node = Optional.ofNullable(holders.get(lock)).map(Holder::node);
+            TaskStatus.State state = node.isPresent() ? TaskStatus.State.ACTIVE : TaskStatus.State.UNATTENDED;
+            all.add(new TaskStatus(TaskStatus.Kind.CONSUMER, name, state, node));
+        });
+        return all;
     }
 
     @Override

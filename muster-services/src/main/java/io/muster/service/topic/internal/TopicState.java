@@ -12,6 +12,7 @@ import io.muster.service.topic.internal.TopicTables.Slot;
 import io.muster.service.topic.internal.TopicTables.Stored;
 import io.muster.service.topic.internal.TopicTables.Topic;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,8 +39,29 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     @Override
-    public TopicReply apply(TopicCommand command, ApplyContext context) {
+    public int level() {
+        return 2;
+    }
+
+    @Override
+    public int level(TopicCommand command) {
         return switch (command) {
+            case TopicCommand.Upgrade it -> 2;
+            case TopicCommand.Piece it -> 2;
+            case TopicCommand.Relay it ->
+                it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? 2 : 1;
+            default -> 1;
+        };
+    }
+
+    @Override
+    public TopicReply apply(TopicCommand command, ApplyContext context) {
+        if (state.recoveries.record(context)) {
+            state.topics.rows().keySet().forEach(this::skipLostOffsets);
+        }
+        return switch (command) {
+            case TopicCommand.Upgrade() -> TopicReply.DONE;
+            case TopicCommand.Piece it -> on(it.topic(), it.type(), context, () -> assemble(it, context));
             case TopicCommand.Publish it ->
                 on(it.topic(), it.type(), context, () -> append(it.topic(), it.values(), it.totalMax(), context));
             case TopicCommand.Relay it -> on(it.topic(), it.type(), context, () -> relay(it, context));
@@ -72,11 +94,21 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                 return TopicReply.refused(Kind.FULL, "the table of " + TOPICS_MAX + " topics");
             }
             state.topics.put(name, new Topic(type, 0, 0, 0, Retention.DEFAULT));
+            // The lost entries may have created this topic too.
+            skipLostOffsets(name);
         }
         TopicReply reply = change.get();
         expire(name, context.time());
         context.publish(new Changed(name));
         return reply;
+    }
+
+    private void skipLostOffsets(String name) {
+        long floor = state.recoveries.floor();
+        if (floor > 0) {
+            Topic topic = state.topics.require(name);
+            state.jumps.put(name, state.offsets(name).from(topic.first(), topic.next(), floor));
+        }
     }
 
     private TopicReply onConsumer(String topic, String consumer, ApplyContext context, Runnable change) {
@@ -127,7 +159,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                     new Slot(name, offset++), new Stored(context.time().toEpochMilli(), value));
         }
         state.topics.put(name, topic.holding(topic.first(), offset, topic.bytes() + size));
-        return TopicReply.done(topic.next());
+        return TopicReply.done(state.offsets(name).offset(topic.next()));
     }
 
     /** Makes room under the shared bound: removes what all consumers of the other topics have handled. */
@@ -150,12 +182,38 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                     return reply;
                 }
                 state.sources.put(new Party(relay.topic(), relay.source()), event.position());
+                state.pieces.remove(new Party(relay.topic(), relay.source()));
             }
         }
         return TopicReply.DONE;
     }
 
-    /** Returns the first offset that the policy protects. */
+    private TopicReply assemble(TopicCommand.Piece piece, ApplyContext context) {
+        EventPosition position = piece.part().position();
+        if (position.compareTo(state.relayed(piece.topic(), piece.source())) <= 0) {
+            return TopicReply.DONE;
+        }
+        Party key = new Party(piece.topic(), piece.source());
+        TopicCommand.Event before = state.pieces.find(key);
+        Bytes known = before != null && before.position().equals(position) ? before.value() : Bytes.EMPTY;
+        if (piece.at() < 0 || piece.at() > known.size()) {
+            return TopicReply.refused(Kind.NOT_FOUND, "another leader has replaced the earlier pieces of an event");
+        }
+        Bytes added = piece.part().value();
+        byte[] joined = Arrays.copyOf(known.array(), piece.at() + added.size());
+        System.arraycopy(added.array(), 0, joined, piece.at(), added.size());
+        TopicCommand.Event event = new TopicCommand.Event(position, Bytes.of(joined));
+        if (piece.last()) {
+            return relay(
+                    new TopicCommand.Relay(
+                            piece.topic(), piece.type(), piece.source(), List.of(event), piece.totalMax()),
+                    context);
+        }
+        state.pieces.put(key, event);
+        return TopicReply.DONE;
+    }
+
+    /** Returns the first position that the policy protects. */
     private long removableBelow(String name, Topic topic, boolean byAge) {
         if (topic.retention().policy() == Retention.Policy.TRIM) {
             return topic.next();
@@ -237,8 +295,9 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     private void seek(TopicCommand.Seek seek, ApplyContext context) {
         Topic topic = state.topics.require(seek.topic());
+        long position = state.offsets(seek.topic()).position(seek.offset());
         state.checkpoints.put(
-                new Party(seek.topic(), seek.consumer()), Math.clamp(seek.offset(), topic.first(), topic.next()));
+                new Party(seek.topic(), seek.consumer()), Math.clamp(position, topic.first(), topic.next()));
         context.publish(new Changed(seek.topic()));
     }
 
@@ -253,6 +312,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         List.copyOf(state.consumers(name).keySet())
                 .forEach(consumer -> state.checkpoints.remove(new Party(name, consumer)));
         state.expiry.cancel(name);
+        state.jumps.remove(name);
         state.topics.remove(name);
         return TopicReply.DONE;
     }

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -14,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated state of the durable topics, and its queries. */
+/** The replicated state of the durable topics, and its queries. The rows hold positions; see {@link Offsets}. */
 final class TopicTables {
     /** What a message is counted as, besides its bytes. */
     static final int OVERHEAD = 128;
@@ -38,14 +39,21 @@ final class TopicTables {
     /** A consumer, or the source group of a change stream, of one topic. */
     record Party(String topic, String name) {}
 
-    /** Consecutive messages; {@code first} is above the wanted offset if messages were trimmed. */
-    record Page(long wanted, long first, List<Stored> messages) {}
+    /** Consecutive messages; {@code first} is above the wanted position if messages were trimmed. */
+    record Page(long wanted, long first, List<Stored> messages, Offsets offsets) {
+        long offset(int index) {
+            return offsets.offset(first + index);
+        }
+    }
 
     final Tables all = new Tables();
     final Table<String, Topic> topics = all.table("topics", String.class, Topic.class);
     final Table<Slot, Stored> messages = all.table("messages", Slot.class, Stored.class);
     final Table<Party, Long> checkpoints = all.table("checkpoints", Party.class, Long.class);
     final Table<Party, EventPosition> sources = all.table("sources", Party.class, EventPosition.class);
+    final Table<String, Offsets> jumps = all.table("offsets", String.class, Offsets.class);
+    final Table<Party, TopicCommand.Event> pieces = all.table("pieces", Party.class, TopicCommand.Event.class);
+    final Recoveries recoveries = new Recoveries(all);
     final Timers<String> expiry = all.timers("expiry", String.class);
 
     private final Map<String, SortedMap<String, Long>> consumers = new TreeMap<>();
@@ -99,25 +107,38 @@ final class TopicTables {
                                 + ": use another name, or add @Formerly");
     }
 
-    Page page(String name, long offset, int limit) {
+    Offsets offsets(String topic) {
+        Offsets found = jumps.find(topic);
+        return found == null ? Offsets.NONE : found;
+    }
+
+    Page page(String name, long position, int limit) {
         Topic topic = topics.find(name);
-        long first = topic == null ? offset : Math.max(offset, topic.first);
+        long first = topic == null ? position : Math.max(position, topic.first);
         List<Stored> found = new ArrayList<>();
         for (long size = 0;
                 topic != null && first + found.size() < topic.next && found.size() < limit && size < PAGE_BYTES;
                 size += found.getLast().size()) {
             found.add(messages.require(new Slot(name, first + found.size())));
         }
-        return new Page(offset, first, found);
+        return new Page(position, first, found, offsets(name));
     }
 
     TopicStatus status(String name, String typeIfAbsent) {
         Topic found = topics.find(name);
         Topic topic = found == null ? new Topic(typeIfAbsent, 0, 0, 0, Retention.DEFAULT) : found;
+        Offsets offsets = offsets(name);
         List<TopicStatus.Checkpoint> positions = new ArrayList<>();
         consumers(name)
-                .forEach((consumer, offset) ->
-                        positions.add(new TopicStatus.Checkpoint(consumer, offset, topic.next - offset)));
-        return new TopicStatus(name, topic.type, topic.first, topic.next, topic.bytes, topic.retention, positions);
+                .forEach((consumer, at) ->
+                        positions.add(new TopicStatus.Checkpoint(consumer, offsets.offset(at), topic.next - at)));
+        return new TopicStatus(
+                name,
+                topic.type,
+                offsets.offset(topic.first),
+                offsets.offset(topic.next),
+                topic.bytes,
+                topic.retention,
+                positions);
     }
 }

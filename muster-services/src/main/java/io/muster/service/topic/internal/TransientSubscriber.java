@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.Subscription;
@@ -89,15 +90,15 @@ final class TransientSubscriber<T> implements Subscription {
 
     private void deliver() {
         for (Message message = next(); message != null; message = next()) {
-            T value = decode(message);
             try {
+                T value = decode(message);
                 if (value == null) {
                     end(CloseReason.WRONG_TYPE);
                 } else {
                     handler.handle(value);
                 }
-            } catch (Exception | LinkageError | VirtualMachineError | AssertionError e) {
-                Driver.LOG.log(Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
+            } catch (Throwable e) {
+                UserFailures.log(node.host(), Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
             }
             // The next message must not inherit an interrupt.
             Thread.interrupted();

@@ -6,7 +6,8 @@ const TONES = {
   good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
   warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
     'draining', 'unavailable'],
-  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled'],
+  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled',
+    'unattended', 'failing'],
 };
 const state = { node: null, samples: [], events: [], after: {}, execution: null, schedule: null };
 const byId = id => document.getElementById(id);
@@ -260,7 +261,8 @@ async function schedules() {
   show('schedule-list', table(await call('schedules'), 'There are no schedules.', {
     Name: ({ name }) => link(name, () => { state.schedule = name; }),
     Times: schedule => schedule.times,
-    State: schedule => badge(schedule.paused ? 'paused' : schedule.running ? 'running' : 'active'),
+    State: schedule => badge(schedule.paused ? 'paused' : !schedule.holder ? 'unattended'
+      : schedule.running ? 'running' : 'active'),
     Node: schedule => schedule.holder?.node,
     Next: schedule => time(schedule.next),
     Last: schedule => schedule.last && badge(schedule.last.outcome),
@@ -290,9 +292,17 @@ async function locks() {
     Held: lock => `${lock.holders.length} of ${lock.permits}`,
     Waiting: lock => lock.waiters,
   };
-  const [held, singletons] = await Promise.all([call('locks', { after: state.after.locks ?? '', limit: PAGE }), call('singletons')]);
+  const [held, singletons, tasks] = await Promise.all([
+    call('locks', { after: state.after.locks ?? '', limit: PAGE }), call('singletons'), call('tasks')]);
   show('lock-list', table(held, 'No lock is held.', columns), pager('locks', held[PAGE - 1]?.name));
-  show('singleton-list', table(singletons, 'No singleton runs.', columns));
+  const holder = task => singletons.find(lock => lock.name === task.name)?.holders[0];
+  const taskColumns = { Name: task => task.name, State: task => badge(task.state), Node: task => task.node };
+  show('singleton-list', table(tasks.filter(task => task.kind === 'SINGLETON'), 'There are no singletons.', {
+    ...taskColumns,
+    'Fencing token': task => holder(task)?.token,
+    Since: task => time(holder(task)?.since),
+  }));
+  show('consumer-list', table(tasks.filter(task => task.kind === 'CONSUMER'), 'There are no consumers.', taskColumns));
 }
 
 async function deadLetters() {

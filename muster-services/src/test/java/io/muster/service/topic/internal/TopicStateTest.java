@@ -25,7 +25,7 @@ class TopicStateTest {
     private void relay(long... indexes) {
         List<TopicCommand.Event> events = LongStream.of(indexes)
                 .mapToObj(index ->
-                        new TopicCommand.Event(new EventPosition(1, index, 0), Bytes.of(new byte[] {(byte) index})))
+                        new TopicCommand.Event(new EventPosition(1, index, 0, 0), Bytes.of(new byte[] {(byte) index})))
                 .toList();
         apply(new TopicCommand.Relay(TOPIC, TYPE, "default", events, ROOM));
     }
