@@ -82,6 +82,14 @@ groups:
         annotations:
           summary: "{{ $labels.group }} on {{ $labels.instance }} is over 80 % full. Remove states or raise muster.shard.max-bytes; see MUSTER-0869."
 
+      - alert: MusterTaskNotRunning
+        expr: max by (job, kind) (muster_tasks_not_running) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node runs a {{ $labels.kind }}. See GET tasks of the management API, and deploy, repair or remove it."
+
       - alert: MusterRelayStalled
         expr: muster_relays_stalled > 0
         for: 2m

@@ -96,7 +96,8 @@ public final class Services implements AutoCloseable {
             case COLLECTIONS -> new DataModule();
             case LOCKS -> new TaskModule();
             case TOPICS ->
-                new TopicModule(() -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks());
+                new TopicModule(
+                        () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
             case ENTITIES -> new EntityModule(shardModule(), sql);
             case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql);
         };

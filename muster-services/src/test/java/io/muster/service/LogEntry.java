@@ -17,6 +17,12 @@ public record LogEntry(long term, Instant time) implements ApplyContext {
         return new LogEntry(1, START.plusMillis(millis));
     }
 
+    /** Returns an entry like {@link #at}, in the first term after a recovery at that time. */
+    public static LogEntry recoveredAt(long millis) {
+        Instant time = START.plusMillis(millis);
+        return new LogEntry(time.getEpochSecond() << 20, time);
+    }
+
     /** Returns the log time in milliseconds of the epoch. */
     public long millis() {
         return time.toEpochMilli();

@@ -2,6 +2,7 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 record GroupReadiness(String name, Supplier<ClusterStatus> group) implements HealthCheck {
     @Override
     public HealthCheckResponse call() {
-        return call(Optional::empty, Optional.empty());
+        return call(Optional::empty, Map.of());
     }
 
-    /** Checks the group, and then a further reason not to be ready. A stall is reported, and leaves the node ready. */
-    HealthCheckResponse call(Supplier<Optional<String>> further, Optional<String> stall) {
+    /** Checks the group, and then a further reason not to be ready. The notes leave the node ready. */
+    HealthCheckResponse call(Supplier<Optional<String>> further, Map<String, Optional<String>> notes) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(name);
-        stall.ifPresent(text -> response.withData("stalled", text));
+        notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, text)));
         try {
             ClusterStatus status = group.get();
             StatusData.add(response, status);

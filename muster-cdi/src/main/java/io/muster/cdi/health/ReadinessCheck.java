@@ -4,6 +4,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.service.ServiceRuntime;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.Map;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
@@ -34,6 +35,9 @@ public class ReadinessCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        return new GroupReadiness("muster", cluster::glance).call(runtime::unready, runtime.stall());
+        return new GroupReadiness("muster", cluster::glance)
+                .call(
+                        runtime::unready,
+                        Map.of("stalled", runtime.stall(), "tasksNotRunning", runtime.tasksNotRunning()));
     }
 }

@@ -1,14 +1,18 @@
 package io.muster.cdi.service;
 
 import io.muster.ClusterStatus;
+import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.management.Setting;
 import io.muster.service.management.internal.ManagementApi;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.ConfigValue;
@@ -44,6 +48,25 @@ public class ServiceRuntime {
     public Optional<String> stall() {
         Services running = services;
         return running == null ? Optional.empty() : running.stalls().stream().findFirst();
+    }
+
+    /** Returns how many singletons, schedules and consumers no node runs, by kind and state. Names are not public. */
+    public Optional<String> tasksNotRunning() {
+        Services running = services;
+        if (running == null || !running.runs(Service.LOCKS)) {
+            return Optional.empty();
+        }
+        try {
+            Map<String, Integer> counts = new TreeMap<>();
+            running.tasks()
+                    .notRunning()
+                    .forEach(task -> counts.merge(task.state() + " " + task.kind(), 1, Integer::sum));
+            return counts.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(counts.toString().toLowerCase(Locale.ROOT));
+        } catch (MusterException notReadable) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Setting> setting(Config config, String key) {

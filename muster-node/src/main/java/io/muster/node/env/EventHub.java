@@ -128,7 +128,7 @@ public final class EventHub {
             listener.accept(event);
         } catch (Throwable e) {
             // also an Error: the others shall hear of this event, and all of the next
-            LOG.log(Level.WARNING, () -> "a listener failed on " + event, e);
+            CallbackFailures.log(LOG, "a listener failed on " + event, e);
         }
     }
 }

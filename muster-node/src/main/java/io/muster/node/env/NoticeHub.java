@@ -2,7 +2,6 @@ package io.muster.node.env;
 
 import io.muster.Subscriber;
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +169,7 @@ public final class NoticeHub {
                 }
             } catch (Throwable e) {
                 environment.rethrowIfFatal(e);
-                LOG.log(Level.WARNING, () -> "a subscriber of group " + group + " failed at index " + index, e);
+                CallbackFailures.log(LOG, "a subscriber of group " + group + " failed at index " + index, e);
             }
             // The next call must not inherit an interrupt.
             Thread.interrupted();

@@ -48,7 +48,7 @@ final class GroupUpgrader<C> {
         return driver::stop;
     }
 
-    /** Makes one attempt before this node's first write, so that a new or restored group applies it at the new level. */
+    /** Makes one attempt before this node's first write, so that a restored group applies it at the new level. */
     void beforeWrite(WriteOptions options) {
         if (tried || reached()) {
             return;

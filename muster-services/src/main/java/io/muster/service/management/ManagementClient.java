@@ -10,6 +10,7 @@ import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
+import io.muster.service.schedule.TaskStatus;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.workflow.HistoryEntry;
@@ -242,6 +243,11 @@ public final class ManagementClient implements AutoCloseable {
     /** {@return the singletons that a node holds} */
     public List<LockStatus> singletons() {
         return endpoints.list(LockStatus.class, "singletons");
+    }
+
+    /** {@return the singletons, schedules and durable consumers, including those that no node runs} */
+    public List<TaskStatus> tasks() {
+        return endpoints.list(TaskStatus.class, "tasks");
     }
 
     /** {@return all schedules} */

@@ -63,6 +63,11 @@ class CronTest {
             0 0 * * MON#6       | use 1 to 5
             1,,2 * * * *        | '' is not a minute
             0 0 0 * * ? 2031-2030 | earlier year first
+            0 12 * * ? *        | write '0 0 12 * * ? *'
+            0 8 ? * 2 *         | write '0 0 8 ? * 2 *', with names for the days
+            0 0 12 ? *          | write '0 0 12 ? * *'
+            ? 5 * * *           | write '* 5 * * *'
+            0 0 0 1 * ? ?       | write '0 0 0 1 * ? *'
             """)
     void namesTheMistake(String cron, String expected) {
         String message = assertThrows(IllegalArgumentException.class, () -> Schedule.cron(cron))

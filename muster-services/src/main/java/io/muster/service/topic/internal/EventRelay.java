@@ -1,8 +1,10 @@
 package io.muster.service.topic.internal;
 
+import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,6 +25,7 @@ final class EventRelay {
     private final long totalMax;
     private final String source;
     private final EventOutbox outbox;
+    private final Stalls stalls;
     private final Driver driver;
     private final Map<String, Long> refused = new HashMap<>();
 
@@ -31,12 +34,14 @@ final class EventRelay {
             TopicTables tables,
             long totalMax,
             String source,
-            EventOutbox outbox) {
+            EventOutbox outbox,
+            Stalls stalls) {
         this.topics = topics;
         this.tables = tables;
         this.totalMax = totalMax;
         this.source = source;
         this.outbox = outbox;
+        this.stalls = stalls;
         this.driver = new Driver(topics.host(), "muster-change-stream-" + source);
     }
 
@@ -62,8 +67,11 @@ final class EventRelay {
         for (EventOutbox.Target target : outbox.targets()) {
             List<TopicCommand.Event> events =
                     outbox.after(target, topics.local(() -> tables.relayed(target.topic(), source)));
-            boolean sent =
-                    !events.isEmpty() && topics.node().isLeader(source) && mayTry(target) && send(target, events);
+            boolean sending = !events.isEmpty() && topics.node().isLeader(source);
+            boolean sent = sending && mayTry(target) && trySend(target, events);
+            if (sent || !sending) {
+                stalls.clear(describe(target));
+            }
             next = sent || next.isZero() ? Duration.ZERO : events.isEmpty() ? next : WHILE_WAITING;
         }
         return next;
@@ -73,6 +81,20 @@ final class EventRelay {
     private boolean mayTry(EventOutbox.Target target) {
         Long retryAt = refused.get(target.topic());
         return retryAt == null || retryAt - topics.host().nanoTime() <= 0;
+    }
+
+    private String describe(EventOutbox.Target target) {
+        return "the change stream from group " + source + " to topic '" + target.topic() + "'";
+    }
+
+    /** The failure of one topic must not hold up the others. */
+    private boolean trySend(EventOutbox.Target target, List<TopicCommand.Event> events) {
+        try {
+            return send(target, events);
+        } catch (MusterException e) {
+            stalls.failed(describe(target), e.getMessage());
+            return false;
+        }
     }
 
     private boolean send(EventOutbox.Target target, List<TopicCommand.Event> waiting) {
@@ -87,6 +109,7 @@ final class EventRelay {
             outbox.after(target, events.getLast().position());
             return true;
         }
+        stalls.failed(describe(target), reply.kind() + ": " + reply.text());
         if (refused.put(target.topic(), Waits.deadline(topics.host(), Driver.IDLE)) == null) {
             Driver.LOG.log(
                     Level.WARNING,

@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -35,14 +36,16 @@ public final class TopicModule implements ServiceModule, Topics {
     private final Map<Type, MessageType<?>> types = new ConcurrentHashMap<>();
     private final List<Runnable> onStop = new ArrayList<>();
     private final Supplier<LockService> locks;
+    private final Stalls stalls;
     private volatile @Nullable Running running;
 
     private record Running(
             ServiceGroup<TopicCommand, TopicReply> group, long totalMax, Consumers consumers, TransientHub hub) {}
 
     /** Creates the module; the locks must have started before it. */
-    public TopicModule(Supplier<LockService> locks) {
+    public TopicModule(Supplier<LockService> locks, Stalls stalls) {
         this.locks = locks;
+        this.stalls = stalls;
     }
 
     @Override
@@ -73,7 +76,7 @@ public final class TopicModule implements ServiceModule, Topics {
 
     /** Starts to move the events of a group to their topics. */
     public synchronized void relay(String group, ChangeSource source) {
-        onStop.add(new EventRelay(running().group, tables, running().totalMax, group, source.outbox()).start());
+        onStop.add(new EventRelay(running().group, tables, running().totalMax, group, source.outbox(), stalls).start());
     }
 
     @Override

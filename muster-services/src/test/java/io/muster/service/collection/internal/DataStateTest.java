@@ -52,4 +52,29 @@ class DataStateTest {
         update(VALUE, DataCommand.KEEP_TTL);
         assertTrue(presentAt(1000));
     }
+
+    private DataReply putIfAbsentAt(LogEntry entry) {
+        return state.apply(
+                new DataCommand.Update(NAME, TYPE, KEY, DataCommand.Condition.ABSENT, Bytes.EMPTY, VALUE, 0), entry);
+    }
+
+    @Test
+    void aWriteSeesAnExpiredEntryOnlyAtTheReleasedLevel() {
+        update(VALUE, 1000);
+        assertEquals(new DataReply.Unchanged(VALUE), putIfAbsentAt(LogEntry.at(1000)));
+
+        state.tables().reach(2);
+
+        assertEquals(new DataReply.Done(), putIfAbsentAt(LogEntry.at(1000)));
+        assertTrue(presentAt(5000));
+    }
+
+    @Test
+    void aVersionAfterARecoveryIsAboveEveryLogIndex() {
+        state.tables().reach(2);
+
+        putIfAbsentAt(LogEntry.recoveredAt(1000));
+
+        assertTrue(state.table().version(NAME) > 1L << 50);
+    }
 }

@@ -1,9 +1,11 @@
 package io.muster.service.topic.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
+import io.muster.service.topic.TopicStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -51,5 +53,56 @@ class TopicStateTest {
                 tables.page(TOPIC, 0, 10).messages().stream()
                         .map(stored -> (int) stored.value().array()[0])
                         .toList());
+    }
+
+    private long publish(TopicState target, LogEntry entry) {
+        return target.apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE), ROOM), entry)
+                .orThrow();
+    }
+
+    @Test
+    void offsetsJumpAtARecoveryAndConsumersStepOverTheGap() {
+        apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE, VALUE), ROOM));
+        tables.all.reach(2);
+
+        long offset = publish(state, LogEntry.recoveredAt(5000));
+
+        assertTrue(offset > 1L << 50 && offset < 1L << 53, () -> "offset " + offset);
+        TopicTables.Page page = tables.page(TOPIC, 0, 10);
+        assertEquals(List.of(0L, 1L, offset), List.of(page.offset(0), page.offset(1), page.offset(2)));
+        assertEquals(offset + 1, tables.status(TOPIC, TYPE).nextOffset());
+        assertEquals(3, tables.status(TOPIC, TYPE).consumers().getFirst().lag());
+        apply(new TopicCommand.Seek(TOPIC, "mailer", 77));
+        assertEquals(
+                List.of(new TopicStatus.Checkpoint("mailer", offset, 1)),
+                tables.status(TOPIC, TYPE).consumers());
+    }
+
+    @Test
+    void aRecoveryChangesNoOffsetAtTheReleasedLevel() {
+        assertEquals(0, publish(state, LogEntry.recoveredAt(5000)));
+    }
+
+    @Test
+    void aTopicThatIsCreatedAfterEachOfTwoRestoresGetsOtherOffsets() {
+        TopicTables otherTables = new TopicTables();
+        tables.all.reach(2);
+        otherTables.all.reach(2);
+
+        long first = publish(state, LogEntry.recoveredAt(5000));
+        long second = publish(new TopicState(otherTables), LogEntry.recoveredAt(6000));
+
+        assertTrue(second - first >= 1_000_000, () -> first + ", then " + second);
+    }
+
+    @Test
+    void anEventOfARecoveredGroupArrivesAlthoughItsTimeAndIndexWereSeenBefore() {
+        relay(50);
+        var event = new TopicCommand.Event(new EventPosition(0, 3, 0, 1_800_000_000), VALUE);
+
+        apply(new TopicCommand.Relay(TOPIC, TYPE, "default", List.of(event, event), ROOM));
+
+        assertEquals(2, tables.status(TOPIC, TYPE).nextOffset());
     }
 }
