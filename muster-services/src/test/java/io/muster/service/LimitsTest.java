@@ -171,7 +171,7 @@ class LimitsTest {
         String name = "\u20ac".repeat(random.nextInt(99, 102));
         accepted(() -> {
             DurableTopic<String> topic = on.topics().durable(name, String.class);
-            Retention.Policy policy = Retention.Policy.values()[random.nextInt(2)];
+            Retention.Policy policy = random.nextBoolean() ? Retention.Policy.TRIM : Retention.Policy.REFUSE;
             topic.retain(new Retention(Duration.ofDays(36_525), Math.max(KIB, near(random, size, 3 * size)), policy));
             accepted(() -> topic.publish("m".repeat(size)));
             accepted(() -> topic.publishAll(Collections.nCopies(size / 100 + 1, "m")));

@@ -1,6 +1,5 @@
 package io.muster.service.internal;
 
-import io.muster.Host;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.lang.System.Logger.Level;
@@ -27,7 +26,7 @@ public final class UserFailures {
     }
 
     /** Logs a message with the stack trace of a failure, or with its class name if it cannot be printed. */
-    public static void log(Host host, Level level, String message, Throwable thrown) {
+    public static void log(Level level, String message, Throwable thrown) {
         Throwable failure = unlessCrash(thrown);
         try {
             // A log handler that fails at this would drop the whole line.

@@ -77,8 +77,7 @@ final class Watch<K, V> implements Subscriber {
         try {
             report.run();
         } catch (Throwable e) {
-            UserFailures.log(
-                    access.group().host(), Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);
+            UserFailures.log(Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);
         }
     }
 

@@ -80,10 +80,7 @@ public final class Campaign implements AutoCloseable {
         } catch (Throwable e) {
             boolean passing = e instanceof MusterException failure && failure.retryable();
             UserFailures.log(
-                    host,
-                    passing ? Level.DEBUG : Level.WARNING,
-                    "'" + Namespace.plain(name) + "' campaigns again in 1 s",
-                    e);
+                    passing ? Level.DEBUG : Level.WARNING, "'" + Namespace.plain(name) + "' campaigns again in 1 s", e);
             if (!closing()) {
                 host.sleep(Driver.IDLE);
             }

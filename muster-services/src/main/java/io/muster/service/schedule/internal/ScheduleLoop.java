@@ -247,12 +247,9 @@ final class ScheduleLoop {
         } else if (tenure.cancelled() && mayRepeat(run)) {
             // The stop may be the cause, as when the run is told to end or its connection pool is closing.
             UserFailures.log(
-                    group.host(),
-                    Level.INFO,
-                    describe(run) + " failed while ending, and the next holder repeats it",
-                    failure);
+                    Level.INFO, describe(run) + " failed while ending, and the next holder repeats it", failure);
         } else {
-            UserFailures.log(group.host(), Level.WARNING, describe(run) + " failed", failure);
+            UserFailures.log(Level.WARNING, describe(run) + " failed", failure);
             end(run, RunRecord.Outcome.FAILED, Names.shown(UserFailures.describe(failure), DETAIL_MAX));
         }
     }

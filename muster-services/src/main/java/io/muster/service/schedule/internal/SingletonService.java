@@ -87,10 +87,7 @@ final class SingletonService implements ClusterSingletons {
         if (tenure.cancelled()) {
             if (failure != null && !(failure instanceof InterruptedException)) {
                 UserFailures.log(
-                        host,
-                        Level.WARNING,
-                        "MUSTER-0806 singleton '" + context.name() + "' failed while ending",
-                        failure);
+                        Level.WARNING, "MUSTER-0806 singleton '" + context.name() + "' failed while ending", failure);
             }
             return;
         }
@@ -98,7 +95,6 @@ final class SingletonService implements ClusterSingletons {
         int failures = failure == null ? 0 : before + 1;
         if (failure != null) {
             UserFailures.log(
-                    host,
                     Level.WARNING,
                     "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"
                             + " again in " + backoff(failures).toSeconds() + " s",

@@ -1,5 +1,6 @@
 package io.muster.service.schedule.internal;
 
+import io.muster.service.internal.UserFailures;
 import io.muster.service.lock.internal.Namespace;
 import io.muster.service.lock.internal.Tenure;
 import io.muster.service.schedule.SingletonContext;
@@ -41,7 +42,7 @@ class TaskContext implements SingletonContext {
             code.call();
             return null;
         } catch (Throwable e) {
-            return e;
+            return UserFailures.unlessCrash(e);
         } finally {
             // User code may leave the flag set; the tenure knows whether the interrupt was Muster's.
             Thread.interrupted();

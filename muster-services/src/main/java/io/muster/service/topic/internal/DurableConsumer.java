@@ -86,7 +86,6 @@ final class DurableConsumer<T> {
     private void log(Exception e) {
         boolean passing = e instanceof MusterException failure && failure.retryable();
         UserFailures.log(
-                group.host(),
                 passing ? Level.DEBUG : Level.WARNING,
                 "MUSTER-0949 consumer '" + name + "' of topic '" + topic.name() + "' tries again in " + retry.toMillis()
                         + " ms: " + e.getMessage(),
@@ -140,7 +139,7 @@ final class DurableConsumer<T> {
             }
             handler.handle(message);
         } catch (Throwable e) {
-            throw new HandlerFailure(page.offset(position), e);
+            throw new HandlerFailure(page.offset(position), UserFailures.unlessCrash(e));
         } finally {
             // An interrupt that the handler leaves behind would end this loop. The loss of the lock ends it anyway.
             Thread.interrupted();

@@ -98,7 +98,7 @@ final class TransientSubscriber<T> implements Subscription {
                     handler.handle(value);
                 }
             } catch (Throwable e) {
-                UserFailures.log(node.host(), Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
+                UserFailures.log(Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
             }
             // The next message must not inherit an interrupt.
             Thread.interrupted();
