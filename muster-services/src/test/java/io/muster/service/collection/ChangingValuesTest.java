@@ -1,5 +1,6 @@
 package io.muster.service.collection;
 
+import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -88,12 +89,12 @@ class ChangingValuesTest {
         ReplicatedSet<After.Seat> seats = other.set("seats", After.Seat.class);
         After.Seat seat = new After.Seat("A", 0);
 
-        for (Runnable call : List.<Runnable>of(
+        for (Supplier<Boolean> call : List.<Supplier<Boolean>>of(
                 () -> seats.contains(seat),
                 () -> seats.add(seat),
                 () -> seats.addAll(List.of(seat)),
                 () -> seats.remove(seat))) {
-            ServiceException refusal = assertThrows(ServiceException.class, call::run);
+            ServiceException refusal = assertThrows(ServiceException.class, call::get);
             assertEquals("MUSTER-0833", refusal.code());
             assertTrue(refusal.getMessage().contains("class Seat"), refusal::getMessage);
         }

@@ -46,7 +46,7 @@ class RedeclarationTest {
 
         runFor(5, Schedule.every(Duration.ofSeconds(2)), run -> {});
 
-        assertEquals(20, skippedAfterAChange().count(), 1);
+        assertEquals(20, (double) skippedAfterAChange().count(), 1);
         assertEquals(RunRecord.Outcome.OK, schedules.records("job").getLast().outcome());
     }
 
