@@ -59,6 +59,11 @@ class DeploymentFilesTest {
                 Path.of("../src/site/markdown/telemetry.md"));
         // Only a node with a certificate has this one.
         names.remove("muster_tls_certificate_expiry_seconds");
+        // This module cannot start the services, which add metrics of their own.
+        try (Stream<Path> sources = Files.walk(Path.of("../muster-services/src/main/java"))) {
+            names.removeAll(find(
+                    "\"(muster_[a-z_]+)", sources.filter(Files::isRegularFile).toArray(Path[]::new)));
+        }
         try (MusterNode node = MusterNode.builder()
                 .preset(Preset.TESTING)
                 .nodeId("n1")
