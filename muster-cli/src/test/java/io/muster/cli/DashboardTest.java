@@ -144,6 +144,10 @@ class DashboardTest {
             browser.click("nav a", "Locks");
             browser.awaitText("#lock-list", "exportn1" + held.token());
         }
+        AutoCloseable feed = node.services.singletons().register("feed", task -> task.sleep(TestCluster.PATIENCE));
+        browser.awaitText("#singleton-list", "feedactiven1");
+        feed.close();
+        browser.awaitText("#singleton-list", "feedunattended");
         TestNode.MAIL_WORKS.set(false);
         node.mailers.ref("x").tell(mailer -> mailer.send("hello"));
         browser.click("nav a", "Dead letters");

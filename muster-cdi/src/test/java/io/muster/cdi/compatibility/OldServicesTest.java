@@ -86,7 +86,7 @@ class OldServicesTest {
                         .filter(group -> member.status(group).snapshotIndex() > 0)
                         .count());
             }
-            finish(cluster);
+            finish(cluster, false);
         }
     }
 
@@ -99,7 +99,7 @@ class OldServicesTest {
         }
         try (ReleasedCluster cluster = new ReleasedCluster(root, 1)) {
             cluster.awaitLeaders();
-            finish(cluster);
+            finish(cluster, true);
         }
     }
 
@@ -127,11 +127,11 @@ class OldServicesTest {
         }
     }
 
-    private void finish(ReleasedCluster cluster) throws Exception {
+    private void finish(ReleasedCluster cluster, boolean restored) throws Exception {
         node = cluster.first();
         checkLocks();
         checkCollections(node.collections());
-        checkTopic(node.topics().durable("notes", Note.class));
+        checkTopic(node.topics().durable("notes", Note.class), restored);
         ServicesRecorder.JOBS.forEach((key, state) -> {
             var info = node.workflows().execution("job", key).describe();
             assertEquals(List.of(key, state, facts.get("run." + key)), List.of(info.key(), info.state(), info.runId()));
@@ -206,10 +206,11 @@ class OldServicesTest {
     }
 
     @SuppressWarnings("try") // the consumer runs while its subscription is open
-    private static void checkTopic(DurableTopic<Note> topic) {
+    private static void checkTopic(DurableTopic<Note> topic, boolean restored) {
         assertEquals(ServicesRecorder.RETENTION, topic.status().retention());
         assertEquals(new Note("read", 0), topic.read(0, 1).getFirst().value());
-        assertEquals(4, topic.publish(new Note("new", 4)));
+        long offset = topic.publish(new Note("new", 4));
+        assertTrue(restored ? offset > Integer.MAX_VALUE : offset == 4, "the next offset is " + offset);
         List<Note> read = new CopyOnWriteArrayList<>();
         try (Subscription reader = topic.consume("reader", message -> read.add(message.value()))) {
             awaitEqual(List.of(new Note("unread", 2), new Note("unread", 3), new Note("new", 4)), () -> read);
