@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,13 +147,13 @@ class OldServicesTest {
         finishWorkflows();
         checkClosedWorkflows();
         finishEntities(ReleasedCode.accounts(node));
-        checkSchedules(node.schedules());
+        checkSchedules(node.schedules(), restored);
         awaitEqual(
                 Set.of("kept"),
                 () -> Set.copyOf(
                         node.collections().map("map", String.class, Note.class).keySet()));
         awaitEqual(Set.of(3, 5), () -> Set.copyOf(node.collections().set("set", Integer.class)));
-        checkEffects();
+        checkEffects(restored);
     }
 
     /** Log time follows only when a leader has heard the new time from the other voters. */
@@ -270,9 +271,10 @@ class OldServicesTest {
         }
     }
 
-    private static void checkSchedules(ClusterSchedules schedules) {
+    private static void checkSchedules(ClusterSchedules schedules, boolean restored) {
         awaitEqual(List.of("OK #1", "OK #1", "OK #1"), () -> outcomes(schedules, "hourly"));
-        awaitEqual(List.of("OK #2"), () -> outcomes(schedules, "interrupted"));
+        // The run may have ended after the backup.
+        awaitEqual(List.of(restored ? "LOST #1" : "OK #2"), () -> outcomes(schedules, "interrupted"));
         assertTrue(schedules.list().stream().anyMatch(status -> status.name().equals("paused") && status.paused()));
     }
 
@@ -283,18 +285,20 @@ class OldServicesTest {
     }
 
     /** No step with a recorded outcome has run again, and each interrupted one has kept its identity. */
-    private void checkEffects() {
+    private void checkEffects(boolean restored) {
         // A change of leader may repeat a call, so only the distinct ones count.
         assertEquals(
-                List.of(
-                        "activity #1",
-                        "hourly 2026-01-01T01:00:00Z #1",
-                        "hourly 2026-01-01T02:00:00Z #1",
-                        "interrupted triggered #2",
-                        "retrying #2",
-                        "undo undoable #1"),
+                Stream.of(
+                                "activity #1",
+                                "hourly 2026-01-01T01:00:00Z #1",
+                                "hourly 2026-01-01T02:00:00Z #1",
+                                "interrupted triggered #2",
+                                "retrying #2",
+                                "undo undoable #1")
+                        .filter(effect -> !restored || !effect.startsWith("interrupted"))
+                        .toList(),
                 code.effects.stream().distinct().sorted().toList());
-        for (String call : List.of("activity", "message", "run")) {
+        for (String call : restored ? List.of("activity", "message") : List.of("activity", "message", "run")) {
             assertEquals(facts.get(call), code.keys.get(call), call);
         }
     }

@@ -95,8 +95,8 @@ public final class ServiceGroup<C, R> {
         return callAtAnyLevel(command, options);
     }
 
-    /** Like {@link #call}, for a command whose effect is the same at all levels. */
-    public R callAtAnyLevel(C command, WriteOptions options) {
+    /** Like {@link #call}, without an attempt to raise the level first. */
+    R callAtAnyLevel(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
         return state.reply(group.call(state.encode(command), options));
     }

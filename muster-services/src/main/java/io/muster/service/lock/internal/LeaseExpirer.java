@@ -52,7 +52,7 @@ final class LeaseExpirer {
             long deadline = Waits.deadline(group.host(), Duration.ofMillis(lease.ttlMillis()));
             seen.put(id, new Seen(lease.renewals(), deadline));
         } else if (group.host().nanoTime() - last.deadline() >= 0) {
-            group.callAtAnyLevel(new LockCommand.Expire(id, lease.renewals()), group.options());
+            group.call(new LockCommand.Expire(id, lease.renewals()));
         }
     }
 }

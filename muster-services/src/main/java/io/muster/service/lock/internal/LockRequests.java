@@ -114,7 +114,7 @@ final class LockRequests {
     private boolean send(Request request, Lease lease, Hold hold) {
         long sent = host.nanoTime();
         Duration left = Waits.max(Waits.left(host, request.answerBy()), RETRY_AFTER);
-        CoordinationReply reply = group.callAtAnyLevel(
+        CoordinationReply reply = group.call(
                 new LockCommand.Acquire(lease.id(), hold.request(), request.name(), request.permits(), request.queue()),
                 WriteOptions.of(Waits.min(left, group.options().timeout())));
         if (reply instanceof CoordinationReply.Stale) {
