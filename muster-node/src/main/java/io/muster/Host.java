@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.spi.SystemTasks;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,11 @@ public interface Host {
      * @return the started thread, for {@link Thread#interrupt()}; to wait for its end, have the task complete a future
      */
     Thread start(String name, Runnable task);
+
+    /** {@return where Muster's services run their own work; applications do not need it} */
+    default SystemTasks system() {
+        return SystemTasks.on(this);
+    }
 
     /**
      * Waits for a time.

@@ -58,7 +58,7 @@ public final class Lookup<T> {
         Thread thread = threads.newThread(() -> {
             try {
                 lookup.found = List.copyOf(question.ask());
-            } catch (IOException | RuntimeException e) {
+            } catch (Throwable e) {
                 lookup.failure = String.valueOf(e.getMessage());
             } finally {
                 lookup.finish();

@@ -340,7 +340,7 @@ public final class Services implements AutoCloseable {
 
     private static CompletableFuture<Boolean> startDrain(ServiceModule module, Host host, Duration grace) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        host.start("muster-drain", () -> {
+        host.system().start("muster-drain", () -> {
             try {
                 module.drain(grace);
             } finally {

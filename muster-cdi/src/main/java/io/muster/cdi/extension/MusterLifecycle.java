@@ -140,7 +140,7 @@ public final class MusterLifecycle {
         if (running != null) {
             try {
                 services.start(container);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 // A container whose start fails may fire no shutdown event.
                 stop();
                 throw e;
@@ -159,7 +159,7 @@ public final class MusterLifecycle {
                 return event;
             });
             container.getEvent().select(ClusterEvent.class).fire(event);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
         } finally {
             thread.setContextClassLoader(outer);

@@ -42,7 +42,7 @@ final class PublishedEvents {
                 return event;
             });
             events.fire(event);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             logFailure(event, e);
         }
     }

@@ -9,12 +9,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Refreshes a metrics binding every second, on a virtual thread. */
+/** Refreshes a metrics binding every second, on a platform thread that user code cannot starve. */
 final class MetricPoller {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofVirtual().name("muster-metrics").factory());
+            Thread.ofPlatform().daemon().name("muster-metrics").factory());
 
     MetricPoller(Runnable refresh) {
         var unused = timer.scheduleWithFixedDelay(() -> run(refresh), 1, 1, TimeUnit.SECONDS);
@@ -24,7 +24,7 @@ final class MetricPoller {
     private static void run(Runnable refresh) {
         try {
             refresh.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.log(Level.WARNING, "cannot publish a metric", e);
         }
     }

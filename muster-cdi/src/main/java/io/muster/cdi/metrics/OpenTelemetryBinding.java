@@ -78,7 +78,7 @@ public class OpenTelemetryBinding {
                     .record(micros));
             follow(meter);
             poller = new MetricPoller(() -> follow(meter));
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             LOG.log(Level.WARNING, "cannot connect to OpenTelemetry; the node runs without it", e);
         }
     }

@@ -157,7 +157,7 @@ public final class ServiceDeployment {
     public void attach(MusterNode node, BeanContainer container) {
         try {
             prepare(node, container);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             // A container that fails to start may not shut down, and the node would go on leading without its beans.
             try (node) {
                 services.close();

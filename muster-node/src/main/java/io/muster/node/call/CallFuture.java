@@ -1,5 +1,6 @@
 package io.muster.node.call;
 
+import io.muster.node.env.SystemThreads;
 import io.muster.node.env.NodeEnvironment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The future of a call, which never runs the caller's code on a thread of the node.
  *
  * <p>A thread that waits in {@link #get} is unparked and completes the future itself. Otherwise a virtual thread
- * completes it.
+ * completes it, or a platform thread if the call is part of Muster's own work.
  */
 public final class CallFuture<T> extends CompletableFuture<T> {
     /** Outcome that has been settled, though the future may not show it yet. */
@@ -48,11 +49,13 @@ public final class CallFuture<T> extends CompletableFuture<T> {
     }
 
     private final NodeEnvironment environment;
+    private final boolean system;
     // null, the thread that waits, or a Settled
     private volatile @Nullable Object state;
 
     public CallFuture(NodeEnvironment environment) {
         this.environment = environment;
+        this.system = SystemThreads.callerIsSystem(environment);
     }
 
     /**
@@ -88,7 +91,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
                 if (seen instanceof Thread waiter) {
                     environment.unpark(waiter);
                 } else {
-                    environment.answer(outcome);
+                    SystemThreads.answer(environment, system, outcome);
                 }
                 return true;
             }

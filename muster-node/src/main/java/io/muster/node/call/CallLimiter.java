@@ -1,5 +1,6 @@
 package io.muster.node.call;
 
+import io.muster.node.env.UnqueuedLock;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
@@ -30,7 +31,7 @@ public final class CallLimiter {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicInteger waiting = new AtomicInteger();
-    private final ReentrantLock lock = new ReentrantLock(true);
+    private final ReentrantLock lock = new UnqueuedLock();
     private final Condition room = lock.newCondition();
     private volatile @Nullable Function<@Nullable CommandId, MusterException> shut;
 

@@ -1,5 +1,6 @@
 package io.muster.node.client;
 
+import io.muster.node.env.SystemThreads;
 import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
@@ -314,7 +315,7 @@ public final class GroupReads {
     private <T extends @Nullable Object> void start(Reading<T> reading, CompletableFuture<T> result) {
         try {
             if (reading.mayRead()) {
-                environment.answer(() -> finish(reading, result, true));
+                SystemThreads.answer(environment, SystemThreads.callerIsSystem(environment), () -> finish(reading, result, true));
                 return;
             }
             // The stage is added before the loop knows the call, so that the query never runs on this thread.

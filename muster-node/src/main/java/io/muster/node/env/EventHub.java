@@ -25,7 +25,7 @@ public final class EventHub {
 
     private final NodeEnvironment environment;
     private final List<Consumer<ClusterEvent>> listeners = new CopyOnWriteArrayList<>();
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new UnqueuedLock();
     private final ArrayDeque<ClusterEvent> queue = new ArrayDeque<>();
     private boolean delivering;
     private long dropped;

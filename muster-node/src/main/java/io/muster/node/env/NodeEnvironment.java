@@ -41,6 +41,11 @@ public interface NodeEnvironment {
         public void answer(Runnable task) {
             AnswerRunner.PROCESS.submit(task);
         }
+
+        @Override
+        public boolean hasSystemThreads() {
+            return true;
+        }
     };
 
     /**
@@ -129,6 +134,20 @@ public interface NodeEnvironment {
      */
     default void run(String name, Runnable task) {
         ShortTasks.PROCESS.run(name, task);
+    }
+
+    /** Returns whether Muster's own work runs on {@link SystemThreads}, and not through the other methods here. */
+    default boolean hasSystemThreads() {
+        return false;
+    }
+
+    /** Like {@link #run}, for a file operation of the node, which must not wait for the threads of user code. */
+    default void runFileTask(String name, Runnable task) {
+        if (hasSystemThreads()) {
+            SystemThreads.FILES.run(name, task);
+        } else {
+            run(name, task);
+        }
     }
 
     /** Like {@link #run}, for a task that completes a caller's future. Such tasks may share a thread. */

@@ -1,5 +1,8 @@
 package io.muster.node.env;
 
+import java.util.function.Supplier;
+import io.muster.spi.Repeater;
+import io.muster.spi.SystemTasks;
 import io.muster.Host;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,6 +22,7 @@ public final class NodeHost implements Host {
     private final NodeEnvironment environment;
     private final @Nullable ClassLoader classLoader;
     private final Runnable beforeWait;
+    private final SystemTasks system = new OwnTasks();
 
     /**
      * Creates the host of a node.
@@ -46,13 +50,23 @@ public final class NodeHost implements Host {
     public Thread start(String name, Runnable task) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(task, "task");
-        return environment.start(
-                name,
-                () -> {
-                    Thread.currentThread().setContextClassLoader(classLoader);
-                    task.run();
-                },
-                failure -> LOG.log(Level.ERROR, () -> "task " + name + " failed", failure));
+        return environment.start(name, withClassLoader(task), failure -> logFailure(name, failure));
+    }
+
+    private Runnable withClassLoader(Runnable task) {
+        return () -> {
+            Thread.currentThread().setContextClassLoader(classLoader);
+            task.run();
+        };
+    }
+
+    private static void logFailure(String name, Throwable failure) {
+        LOG.log(Level.ERROR, () -> "task " + name + " failed", failure);
+    }
+
+    @Override
+    public SystemTasks system() {
+        return system;
     }
 
     @Override
@@ -71,5 +85,45 @@ public final class NodeHost implements Host {
     /** Saturates at 146 years, so that differences between deadlines do not overflow. */
     private static long nanos(Duration duration) {
         return Math.clamp(TimeUnit.NANOSECONDS.convert(duration), 0, Long.MAX_VALUE / 2);
+    }
+
+    /** Uses platform threads if the environment has them, and otherwise the host's own. */
+    private final class OwnTasks implements SystemTasks {
+        @Override
+        public Thread start(String name, Runnable task) {
+            if (!environment.hasSystemThreads()) {
+                return NodeHost.this.start(name, task);
+            }
+            Thread thread = SystemThreads.newThread(name, withClassLoader(task));
+            thread.setUncaughtExceptionHandler((ended, failure) -> logFailure(name, failure));
+            thread.start();
+            return thread;
+        }
+
+        @Override
+        public void execute(String name, Runnable task) {
+            if (environment.hasSystemThreads()) {
+                SystemThreads.TASKS.run(name, withClassLoader(task));
+            } else {
+                start(name, task);
+            }
+        }
+
+        @Override
+        public Repeater repeater(String name) {
+            return environment.hasSystemThreads()
+                    ? new PooledRepeater(step -> SystemThreads.STEPS.run(name, withClassLoader(step)))
+                    : Repeater.on(NodeHost.this, task -> start(name, task));
+        }
+
+        @Override
+        public <T> T withCallbacks(Supplier<T> calls) {
+            return SystemThreads.asSystem(calls);
+        }
+
+        @Override
+        public void rethrowIfFatal(Throwable failure) {
+            environment.rethrowIfFatal(failure);
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.node.env;
 
+import io.muster.NotReadyException;
+import java.util.Objects;
 import io.muster.CommandId;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
@@ -97,8 +99,17 @@ public final class NodeTelemetry implements Telemetry {
 
     void addTo(Map<String, Long> values) {
         counters.forEach((name, counter) -> values.put(name, counter.sum()));
-        gauges.forEach((name, gauge) -> values.put(name, guarded(gauge::getAsLong, -1L)));
+        gauges.forEach((name, gauge) -> values.put(name, guarded(() -> read(gauge), -1L)));
         List.of(commit, fsync, apply).forEach(histogram -> histogram.addTo(values));
+    }
+
+    /** A gauge that reads a replica has no value while the node recovers or stops, which is no failure. */
+    private static long read(LongSupplier gauge) {
+        try {
+            return gauge.getAsLong();
+        } catch (NotReadyException e) {
+            return -1;
+        }
     }
 
     @Override
@@ -110,7 +121,7 @@ public final class NodeTelemetry implements Telemetry {
     private void sample(String histogram, long micros) {
         try {
             latencies.accept(histogram, micros);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Throwable e) {
             warn(e);
         }
     }
@@ -159,8 +170,8 @@ public final class NodeTelemetry implements Telemetry {
 
     private <T> T guarded(Supplier<T> call, T otherwise) {
         try {
-            return call.get();
-        } catch (RuntimeException | LinkageError e) {
+            return Objects.requireNonNull(call.get(), "the exporter returned null");
+        } catch (Throwable e) {
             warn(e);
             return otherwise;
         }
@@ -183,14 +194,21 @@ public final class NodeTelemetry implements Telemetry {
         public void end(@Nullable String error) {
             try {
                 span.end(error);
-            } catch (RuntimeException | LinkageError e) {
+            } catch (Throwable e) {
                 warn(e);
             }
         }
 
         @Override
         public Runnable activate() {
-            return guarded(span::activate, () -> {});
+            Runnable deactivate = guarded(span::activate, () -> {});
+            return () -> {
+                try {
+                    deactivate.run();
+                } catch (Throwable e) {
+                    warn(e);
+                }
+            };
         }
     }
 }

@@ -23,7 +23,7 @@ public final class NoticeHub {
 
     private final String group;
     private final NodeEnvironment environment;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new UnqueuedLock();
     // Replaced on change, so that the applier can start deliveries after it has released the lock.
     private volatile List<Subscription> subscriptions = List.of();
     private long applied;
@@ -101,6 +101,7 @@ public final class NoticeHub {
         private final Subscriber subscriber;
         private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
         private final ArrayDeque<Batch> queue = new ArrayDeque<>();
+        private final boolean system = SystemThreads.callerIsSystem(environment);
         private int waiting;
         private boolean delivering;
         private volatile boolean closed;
@@ -130,7 +131,11 @@ public final class NoticeHub {
             } finally {
                 lock.unlock();
             }
-            environment.runBlocking("muster-notices", this::deliverAll);
+            if (system) {
+                SystemThreads.CALLBACKS.run("muster-notices", this::deliverAll);
+            } else {
+                environment.runBlocking("muster-notices", this::deliverAll);
+            }
         }
 
         private @Nullable Batch take() {

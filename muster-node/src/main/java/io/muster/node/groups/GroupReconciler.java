@@ -1,5 +1,6 @@
 package io.muster.node.groups;
 
+import io.muster.node.env.SystemThreads;
 import io.muster.ClusterEvent;
 import io.muster.Consistency;
 import io.muster.duty.ConfinedTo;
@@ -169,7 +170,7 @@ public final class GroupReconciler {
         }
         if (question == null) {
             ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(patience));
-            asked = list.handle().readAsync(options, () -> true);
+            asked = SystemThreads.asSystem(() -> list.handle().readAsync(options, () -> true));
         } else if (question.isDone()) {
             asked = null;
             level = !question.isCompletedExceptionally();
@@ -208,7 +209,7 @@ public final class GroupReconciler {
         stored.forEach(this::forget);
         stored.clear();
         if (!fresh.isEmpty()) {
-            maker.environment().run("muster-groups", () -> open(fresh, wanted));
+            maker.environment().runFileTask("muster-groups", () -> open(fresh, wanted));
         }
     }
 

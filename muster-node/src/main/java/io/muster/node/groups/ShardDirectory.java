@@ -1,5 +1,6 @@
 package io.muster.node.groups;
 
+import io.muster.node.env.SystemThreads;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
@@ -178,7 +179,7 @@ public final class ShardDirectory {
                 .toList();
         enabled.keySet().retainAll(members);
         for (String member : members) {
-            var unused = requests.send(member, TOPIC, body, PERIOD).whenComplete((answer, failure) -> {
+            var unused = SystemThreads.asSystem(() -> requests.send(member, TOPIC, body, PERIOD)).whenComplete((answer, failure) -> {
                 if (failure == null) {
                     enabled.put(member, true);
                 } else if (failure instanceof RequestException e && e.reason() == RequestException.Reason.NOT_SERVED) {

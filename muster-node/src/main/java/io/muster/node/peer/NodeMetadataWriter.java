@@ -75,7 +75,7 @@ public final class NodeMetadataWriter {
 
     private void write() {
         if (writing.compareAndSet(false, true)) {
-            environment.run("muster-diary", this::writeNewest);
+            environment.runFileTask("muster-diary", this::writeNewest);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.node.request;
 
+import io.muster.node.env.SystemThreads;
 import io.muster.RequestException.Reason;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
@@ -152,15 +153,26 @@ public final class RequestRouter {
         } else {
             Received open = new Received(ids.incrementAndGet(), deadline(request), peer, bytes, request.token());
             deadlines.add(open);
-            environment.run("muster-request", () -> call(handler, request.body(), open));
+            Runnable task = () -> call(handler, request.body(), open);
+            if (environment.hasSystemThreads() && isOwnWork(request.topic())) {
+                SystemThreads.CALLBACKS.run("muster-request", task);
+            } else {
+                environment.run("muster-request", task);
+            }
         }
+    }
+
+    /** A call of an entity runs user code, so a platform thread would only add a thread switch. */
+    private static boolean isOwnWork(String topic) {
+        return topic.startsWith("muster.") && !topic.startsWith("muster.entities");
     }
 
     private void call(Function<byte[], CompletableFuture<byte[]>> handler, byte[] body, Received open) {
         CompletableFuture<byte[]> result;
         try {
             result = Objects.requireNonNull(handler.apply(body), "the handler returned no future");
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+            environment.rethrowIfFatal(e);
             result = CompletableFuture.failedFuture(e);
         }
         var unused = result.whenComplete((value, thrown) -> {

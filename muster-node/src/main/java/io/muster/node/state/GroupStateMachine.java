@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public sealed class GroupStateMachine implements ComparedState permits WitnessState {
     private static final int TURN_ENTRIES = 1024;
 
-    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final StateLock lock = new StateLock();
     private final String group;
     private final CommandHandler handler;
     private final NoticeHub notices;
@@ -130,7 +130,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         for (int from = 0, to; from < results.length; from = to) {
             to = endOfTurn(entries, from);
             LockedSection section = LockedSection.enter();
-            lock.writeLock().lock();
+            lock.lockWrite();
             try {
                 for (int i = from; i < to; i++) {
                     beat.run();
@@ -151,7 +151,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                 spoilt = e.toString();
                 throw e;
             } finally {
-                lock.writeLock().unlock();
+                lock.unlockWrite();
                 section.leave();
             }
             notices.applied(applied, published);
@@ -269,7 +269,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      */
     void restore(SnapshotMark mark, InputStream in) throws IOException {
         LockedSection section = LockedSection.enter();
-        lock.writeLock().lock();
+        lock.lockWrite();
         try {
             ReplicatedState restored = load(mark, in);
             if (restored.applied() != mark.last().index()) {
@@ -288,7 +288,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             spoilt = e.toString();
             throw e;
         } finally {
-            lock.writeLock().unlock();
+            lock.unlockWrite();
             section.leave();
         }
         notices.reset(applied);
@@ -313,7 +313,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Returns to the state before the first entry. Applier only. */
     void empty() {
-        lock.writeLock().lock();
+        lock.lockWrite();
         try {
             handler.load(new ByteArrayInputStream(initial));
             readableFrom = Math.max(readableFrom, applied);
@@ -328,7 +328,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            lock.writeLock().unlock();
+            lock.unlockWrite();
         }
         notices.reset(0);
     }
@@ -358,10 +358,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
         try {
-            // never without a time: that would overtake an applier that waits, and readers could keep it out for ever
-            if (!lock.readLock().tryLock(nanos, TimeUnit.NANOSECONDS)) {
-                throw new ReadTimeoutException("a command is being applied and does not end; index " + applied
-                        + " is the last one that is applied");
+            if (!lock.lockRead(nanos)) {
+                String why = nanos > 0 ? "a command is being applied and does not end" : "its time ran out before the query could begin";
+                throw new ReadTimeoutException(why + "; index " + applied + " is the last one that is applied");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -380,7 +379,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             }
             return query.get();
         } finally {
-            lock.readLock().unlock();
+            lock.unlockRead();
             section.leave();
         }
     }
@@ -421,7 +420,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      */
     public Digest digest() {
         Digest known = digest;
-        if (known.index == applied || !lock.readLock().tryLock()) {
+        if (known.index == applied || !lock.tryLockRead()) {
             return known;
         }
         try {
@@ -429,7 +428,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             digest = fresh;
             return fresh;
         } finally {
-            lock.readLock().unlock();
+            lock.unlockRead();
         }
     }
 
@@ -465,7 +464,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     @Override
     public void reinstall(InputStream snapshot, List<Entry> later) throws IOException {
         LockedSection section = LockedSection.enter();
-        lock.writeLock().lock();
+        lock.lockWrite();
         try {
             ReplicatedState repaired = load(mark(), snapshot);
             for (int from = 0, to; from < later.size(); from = to) {
@@ -485,7 +484,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             spoilt = e.toString();
             throw e;
         } finally {
-            lock.writeLock().unlock();
+            lock.unlockWrite();
             section.leave();
         }
         notices.reset(applied);

@@ -188,7 +188,7 @@ class RuntimesIT {
             return answer.ok() && !answer.body().equals(before) && server.ready();
         });
         assertEquals("9", server.call("take", "pen"));
-        assertEquals(
-                List.of(), server.threads().stream().filter(threads::contains).toList());
+        // Idle threads of the pools end by themselves.
+        Await.until("the end of the old threads", PATIENCE, () -> server.threads().stream().noneMatch(threads::contains));
     }
 }

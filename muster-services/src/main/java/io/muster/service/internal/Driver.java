@@ -1,5 +1,7 @@
 package io.muster.service.internal;
 
+import java.util.Optional;
+import io.muster.spi.Repeater;
 import io.muster.ClusterStatus;
 import io.muster.Host;
 import io.muster.MusterException;
@@ -10,8 +12,11 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * A thread that repeatedly compares a service's state with what runs on this node. It looks at least once a second, so
- * a lost notice delays work but never strands it.
+ * Repeatedly compares a service's state with what runs on this node. It looks at least once a second, so a lost notice
+ * delays work but never strands it.
+ *
+ * <p>The steps run on a shared pool of platform threads, so that user code cannot starve them. They must not call user
+ * code, except in a driver {@linkplain #forUserCode made for that}.
  */
 public final class Driver {
     /** The logger of all services. */
@@ -24,27 +29,33 @@ public final class Driver {
 
     private final Host host;
     private final String name;
-    private final Wakeup wakeup;
+    private final Repeater repeater;
     private volatile boolean stopped;
 
-    /** Creates a driver whose thread has the given name. */
+    /** Creates a driver whose thread has the given name during a step. */
     public Driver(Host host, String name) {
-        this.host = host;
-        this.name = name;
-        this.wakeup = new Wakeup(host);
+        this(host, name, host.system().repeater(name));
     }
 
-    /** Starts the thread. A step returns the time until the next one, and is repeated after an exception. */
+    private Driver(Host host, String name, Repeater repeater) {
+        this.host = host;
+        this.name = name;
+        this.repeater = repeater;
+    }
+
+    /** Creates a driver with a platform thread of its own, which the waits of other drivers cannot delay. */
+    public static Driver dedicated(Host host, String name) {
+        return new Driver(host, name, Repeater.on(host, task -> host.system().start(name, task)));
+    }
+
+    /** Creates a driver on a virtual thread, whose steps may call user code. */
+    public static Driver forUserCode(Host host, String name) {
+        return new Driver(host, name, Repeater.on(host, task -> host.start(name, task)));
+    }
+
+    /** Starts the steps. A step returns the time until the next one, and is repeated after any failure. */
     public void start(Supplier<Duration> step) {
-        host.start(name, () -> {
-            try {
-                while (!stopped) {
-                    wakeup.await(Waits.min(attempt(step), IDLE));
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        repeater.start(() -> stopped ? Optional.empty() : Optional.of(Waits.min(attempt(step), IDLE)));
     }
 
     private Duration attempt(Supplier<Duration> step) {
@@ -55,7 +66,10 @@ public final class Driver {
             // The application closed the node without closing its services.
             stopped |= e instanceof NotReadyException node && node.phase() == ClusterStatus.Phase.STOPPED;
             return AFTER_REFUSAL;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+            if (!(e instanceof RuntimeException)) {
+                host.system().rethrowIfFatal(e);
+            }
             LOG.log(Level.WARNING, name + " failed and tries again", e);
             return IDLE;
         }
@@ -63,12 +77,12 @@ public final class Driver {
 
     /** Runs the next step now. */
     public void wake() {
-        wakeup.signal();
+        repeater.wake();
     }
 
-    /** Ends the thread after its current step, without waiting. */
+    /** Ends the driver after its current step, without waiting. */
     public void stop() {
         stopped = true;
-        wakeup.signal();
+        repeater.wake();
     }
 }

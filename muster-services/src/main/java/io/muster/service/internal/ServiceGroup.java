@@ -109,7 +109,8 @@ public final class ServiceGroup<C, R> {
     /** Writes a command without waiting. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
-        return group.submit(state.encode(command), options).thenApply(state::reply);
+        byte[] bytes = state.encode(command);
+        return host().system().withCallbacks(() -> group.submit(bytes, options)).thenApply(state::reply);
     }
 
     /** Runs a linearizable query. */

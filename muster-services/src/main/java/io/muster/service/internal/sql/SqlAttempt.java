@@ -1,5 +1,7 @@
 package io.muster.service.internal.sql;
 
+import java.util.Optional;
+import io.muster.spi.Repeater;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -52,7 +54,7 @@ final class SqlAttempt {
         SqlSteps.Result result = null;
         try (Connection connection = source.getConnection()) {
             Connection physical = physical(connection);
-            host.start("muster-sql-timeout", () -> abortWhenLate(physical));
+            abortWhenLate(physical);
             try {
                 boolean autoCommit = connection.getAutoCommit();
                 connection.setAutoCommit(false);
@@ -111,9 +113,20 @@ final class SqlAttempt {
     }
 
     private void abortWhenLate(Connection connection) {
-        if (Waits.doneUninterruptibly(host, finished, timeout)) {
-            return;
-        }
+        long deadline = Waits.deadline(host, timeout);
+        Repeater timer = host.system().repeater("muster-sql-timeout");
+        var unused = finished.thenRun(timer::wake);
+        timer.start(() -> {
+            Duration left = Waits.left(host, deadline);
+            if (left.isPositive() && !finished.isDone()) {
+                return Optional.of(left);
+            }
+            abortUnlessFinished(connection);
+            return Optional.empty();
+        });
+    }
+
+    private void abortUnlessFinished(Connection connection) {
         // Under the lock, so that a connection that is back in its pool is never aborted.
         synchronized (this) {
             if (!finished.isDone()) {

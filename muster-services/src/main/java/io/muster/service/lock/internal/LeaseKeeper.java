@@ -33,7 +33,7 @@ final class LeaseKeeper {
         this.table = table;
         this.host = group.host();
         this.ttl = ttl;
-        this.driver = new Driver(host, "muster-lease");
+        this.driver = Driver.dedicated(host, "muster-lease");
         this.nextRenewal = host.nanoTime();
     }
 

@@ -58,9 +58,9 @@ public final class LockService implements Locks {
         this.host = group.host();
         this.keeper = new LeaseKeeper(group, table, ttl);
         this.requests = new LockRequests(group, table, keeper);
-        this.expirer = new Driver(host, "muster-lease-expiry");
+        this.expirer = Driver.dedicated(host, "muster-lease-expiry");
         // The keeper compares the whole state at each renewal, so a gap in the notices needs no action.
-        this.unsubscribe = group.subscribe(keeper::onNotice, () -> {});
+        this.unsubscribe = host.system().withCallbacks(() -> group.subscribe(keeper::onNotice, () -> {}));
         keeper.start();
         expirer.start(new LeaseExpirer(group, table, ttl)::step);
     }

@@ -36,7 +36,7 @@ final class PeerViews {
             return reply.completeAsync(
                     () -> Json.write(answer.apply(new String(body, StandardCharsets.UTF_8)))
                             .getBytes(StandardCharsets.UTF_8),
-                    task -> node.host().start("muster-management", task));
+                    task -> node.host().system().execute("muster-management", task));
         });
     }
 

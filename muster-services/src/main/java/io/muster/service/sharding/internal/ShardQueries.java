@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import java.util.concurrent.Executor;
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
@@ -82,9 +83,11 @@ final class ShardQueries {
     void start() {
         node.requests().serve(TOPIC, body -> {
             Request request = Objects.requireNonNull(REQUESTS.decode(body));
-            return new CompletableFuture<byte[]>()
-                    .completeAsync(
-                            () -> RESPONSES.encode(answer(request)), task -> host.start("muster-shard-query", task));
+            // A long poll would keep a thread of the bounded pool for its whole wait.
+            Executor threads = request instanceof Ask ask && ask.waitMillis() > 0
+                    ? task -> host.start("muster-shard-query", task)
+                    : task -> host.system().execute("muster-shard-query", task);
+            return new CompletableFuture<byte[]>().completeAsync(() -> RESPONSES.encode(answer(request)), threads);
         });
     }
 

@@ -48,7 +48,7 @@ final class EventRelay {
     /** Starts the relay, and returns the action that stops it. */
     Runnable start() {
         Runnable unsubscribe =
-                ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake);
+                topics.host().system().withCallbacks(() -> ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake));
         driver.start(this::step);
         return () -> {
             unsubscribe.run();

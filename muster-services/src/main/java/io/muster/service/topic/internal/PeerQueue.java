@@ -42,7 +42,7 @@ final class PeerQueue {
             dropped.increment();
         }
         if (!sending) {
-            node.host().start("muster-topic-sender", this::send);
+            node.host().system().execute("muster-topic-sender", this::send);
             sending = true;
         }
     }

@@ -46,7 +46,7 @@ final class Verifier {
         this.host = node.host();
         this.required =
                 node.config().text(ConfigKeys.named("muster.workflow.verify")).equals(Optional.of("true"));
-        this.driver = new Driver(host, "muster-workflow-verify");
+        this.driver = Driver.forUserCode(host, "muster-workflow-verify");
         this.notBefore = host.nanoTime();
     }
 

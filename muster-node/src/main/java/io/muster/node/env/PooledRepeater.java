@@ -1,0 +1,51 @@
+package io.muster.node.env;
+
+import io.muster.spi.Repeater;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** A {@link Repeater} that holds no thread between its steps. */
+final class PooledRepeater implements Repeater {
+    private final Executor pool;
+    // 0 while the repeater waits. Otherwise a step is queued or running, or the repeater has not started or has ended.
+    private final AtomicInteger demand = new AtomicInteger(1);
+    private volatile Supplier<Optional<Duration>> step = Optional::empty;
+    private volatile Runnable cancelTimer = () -> {};
+
+    PooledRepeater(Executor pool) {
+        this.pool = pool;
+    }
+
+    @Override
+    public void start(Supplier<Optional<Duration>> repeated) {
+        step = repeated;
+        pool.execute(this::runStep);
+    }
+
+    @Override
+    public void wake() {
+        if (demand.getAndSet(2) == 0) {
+            pool.execute(this::runStep);
+        }
+    }
+
+    private void runStep() {
+        cancelTimer.run();
+        demand.set(1);
+        Duration pause = step.get().orElse(null);
+        if (pause == null) {
+            return;
+        }
+        if (pause.isPositive() && demand.get() == 1) {
+            cancelTimer = SystemThreads.schedule(this::wake, pause);
+            if (demand.compareAndSet(1, 0)) {
+                return;
+            }
+        }
+        // Through the queue, so that a busy repeater does not keep its thread from the others.
+        pool.execute(this::runStep);
+    }
+}

@@ -1,0 +1,67 @@
+package io.muster.node.state;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/**
+ * The reentrant lock between the one applier of a group and its readers.
+ *
+ * <p>Readers do not join the queue of the underlying lock. There each thread wakes the next, so one starved virtual
+ * thread would stop the applier and all readers behind it. The applier wakes every waiting reader itself.
+ */
+final class StateLock {
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Queue<Thread> readers = new ConcurrentLinkedQueue<>();
+
+    void lockWrite() {
+        lock.writeLock().lock();
+    }
+
+    void unlockWrite() {
+        lock.writeLock().unlock();
+        for (Thread reader = readers.poll(); reader != null; reader = readers.poll()) {
+            LockSupport.unpark(reader);
+        }
+    }
+
+    /** Takes the read lock if nothing is being applied, even ahead of a waiting applier. */
+    boolean tryLockRead() {
+        return lock.readLock().tryLock();
+    }
+
+    /** Takes the read lock after a waiting applier, so that readers cannot keep it out. */
+    boolean lockRead(long nanos) throws InterruptedException {
+        if (enter()) {
+            return true;
+        }
+        Thread self = Thread.currentThread();
+        long deadline = System.nanoTime() + nanos;
+        for (long left = nanos; left > 0; left = deadline - System.nanoTime()) {
+            readers.add(self);
+            try {
+                if (enter()) {
+                    return true;
+                }
+                LockSupport.parkNanos(this, left);
+                if (enter()) {
+                    return true;
+                }
+            } finally {
+                readers.remove(self);
+            }
+        }
+        return false;
+    }
+
+    /** Unlike {@code tryLock()}, a timed attempt yields to a waiting writer. With no time, it joins no queue. */
+    private boolean enter() throws InterruptedException {
+        return lock.readLock().tryLock(0, TimeUnit.NANOSECONDS);
+    }
+
+    void unlockRead() {
+        lock.readLock().unlock();
+    }
+}

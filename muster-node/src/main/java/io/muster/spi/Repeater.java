@@ -1,0 +1,31 @@
+package io.muster.spi;
+
+import io.muster.Host;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Runs a step again and again, never twice at once. This interface is thread-safe. */
+public interface Repeater {
+    /**
+     * Creates a repeater that keeps one thread until its last step.
+     *
+     * @param host waits between the steps
+     * @param threads starts that thread
+     * @return a repeater that has not started
+     */
+    static Repeater on(Host host, Executor threads) {
+        return new ThreadRepeater(host, threads);
+    }
+
+    /**
+     * Runs the first step. Call this method once.
+     *
+     * @param step returns the time until the next step, or empty after the last one; it must not throw
+     */
+    void start(Supplier<Optional<Duration>> step);
+
+    /** Runs the next step now, or directly after the current one. This method does not block. */
+    void wake();
+}

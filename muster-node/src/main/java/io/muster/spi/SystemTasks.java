@@ -1,0 +1,80 @@
+package io.muster.spi;
+
+import io.muster.Host;
+import java.util.function.Supplier;
+
+/**
+ * Runs Muster's own work, such as leases, timers and relays, apart from the virtual threads of user code.
+ *
+ * <p>A virtual thread that computes keeps its carrier, so a few of them can delay all others without limit. A node
+ * therefore runs these tasks on platform threads. They must not call user code. Applications use {@link Host#start}.
+ * This interface is thread-safe.
+ */
+public interface SystemTasks {
+    /**
+     * Runs everything through {@link Host#start}, as the simulator needs.
+     *
+     * @param host starts the threads
+     * @return the tasks of that host
+     */
+    static SystemTasks on(Host host) {
+        return new SystemTasks() {
+            @Override
+            public Thread start(String name, Runnable task) {
+                return host.start(name, task);
+            }
+
+            @Override
+            public Repeater repeater(String name) {
+                return Repeater.on(host, task -> host.start(name, task));
+            }
+        };
+    }
+
+    /**
+     * Starts a task on a thread of its own. The caller bounds the number of such tasks.
+     *
+     * @param name the thread name
+     * @param task the code to run; an uncaught failure is logged
+     * @return the started thread
+     */
+    Thread start(String name, Runnable task);
+
+    /**
+     * Runs a task on a bounded pool. The task may wait for calls of the node, but not for another task of the pool.
+     *
+     * @param name the thread name during the task
+     * @param task the code to run; an uncaught failure is logged
+     */
+    default void execute(String name, Runnable task) {
+        start(name, task);
+    }
+
+    /**
+     * Creates a repeater that holds a thread of a bounded pool only during its steps.
+     *
+     * @param name the thread name during a step
+     * @return a repeater that has not started
+     */
+    Repeater repeater(String name);
+
+    /**
+     * Makes asynchronous calls or subscriptions whose callbacks run on a platform thread, and must not block. Calls
+     * from the tasks of this interface have such callbacks anyway.
+     *
+     * @param <T> the result type
+     * @param calls runs on the calling thread
+     * @return the result of {@code calls}
+     */
+    default <T> T withCallbacks(Supplier<T> calls) {
+        return calls.get();
+    }
+
+    /**
+     * Rethrows a failure that must end its thread. Only a simulated crash is one. Code that catches every {@code
+     * Throwable} calls this method first.
+     *
+     * @param failure the caught failure
+     */
+    default void rethrowIfFatal(Throwable failure) {}
+}
