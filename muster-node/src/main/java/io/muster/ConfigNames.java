@@ -1,11 +1,13 @@
 package io.muster;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,12 @@ final class ConfigNames {
             Pattern.compile("muster(cluster|initial)?(nodes|members|seeds|hosts|servers|voters)");
     private static final Pattern OTHER_WORDS_FOR_DIRECTORY =
             Pattern.compile("muster(data|storage)?(dir|directory|path|folder)");
+
+    private static final String FILLERS =
+            "(cluster|node|peer|shared|secondary|private|key|ca|pem|file|path|password|token|mode|enabled?|required)*";
+    private static final Pattern OTHER_WORDS_FOR_SECURITY = Pattern.compile("muster" + FILLERS
+            + "((secrets?|m?tls|ssl|auth(entication)?|security|psk|(key|trust)store|cert(ificate)?s?)" + FILLERS
+            + ")+");
 
     /** The variables of the command line, also in the spelling that some configuration sources give them. */
     private static final Set<String> COMMAND_LINE = Set.of("MUSTER_URL", "MUSTER_TOKEN", "muster.url", "muster.token");
@@ -60,7 +68,14 @@ final class ConfigNames {
                     || COMMAND_LINE.contains(name)) {
                 continue;
             }
-            if (name.startsWith("muster.")) {
+            ConfigKeys.Key credential = SecurityKeys.undecided(values) ? meantSecurityKey(bare) : null;
+            if (credential != null) {
+                values.error(
+                        1501,
+                        name,
+                        "unknown name, did you mean " + (bare.contains(".") ? credential.name() : variable(credential))
+                                + "? This node would run without TLS; correct the name, or set muster.tls.mode=off");
+            } else if (name.startsWith("muster.")) {
                 report(name, "unknown key" + nearest(name), warn);
             } else {
                 checkNearMiss(name, bare, warn);
@@ -77,6 +92,46 @@ final class ConfigNames {
             }
         }
         return KUBERNETES.matcher(name).matches();
+    }
+
+    /** Returns the security key that a name resembles but does not set, or null. */
+    private ConfigKeys.@Nullable Key meantSecurityKey(String bare) {
+        List<String> words = words(bare);
+        String letters = String.join("", words);
+        ConfigKeys.Key near = meant(words);
+        if (near != null && (bare.equals(variable(near)) || values.lookup(near.name()) != null)) {
+            return null;
+        }
+        if (near != null
+                && SecurityKeys.ALL.contains(near)
+                && (letters.startsWith("muster") || corrected(words.getFirst()).equals("muster"))) {
+            return near;
+        }
+        String corrected = words.stream().map(ConfigNames::corrected).collect(Collectors.joining());
+        if (corrected.length() > 100
+                || !OTHER_WORDS_FOR_SECURITY.matcher(corrected).matches()) {
+            return null;
+        } else if (corrected.contains("store")) {
+            return corrected.contains("trust") ? SecurityKeys.CA : SecurityKeys.KEYSTORE;
+        } else if (corrected.contains("cert")) {
+            return SecurityKeys.CERTIFICATE;
+        }
+        return corrected.contains("file") || corrected.contains("path")
+                ? SecurityKeys.SECRET_FILE
+                : SecurityKeys.SECRET;
+    }
+
+    /** Corrects one slip in the longer words of security keys. In "muster", another letter makes another word. */
+    private static String corrected(String word) {
+        return Stream.of("muster", "secret", "keystore", "certificate")
+                .filter(right ->
+                        (distance(word, right) <= 1 && (word.length() != right.length() || !right.equals("muster")))
+                                || (distance(word, right) == 2
+                                        && Arrays.equals(
+                                                word.chars().sorted().toArray(),
+                                                right.chars().sorted().toArray())))
+                .findFirst()
+                .orElse(word);
     }
 
     private void checkNearMiss(String name, String bare, boolean warn) {

@@ -100,6 +100,11 @@ final class SecurityKeys {
         needs(values, PASSWORD, KEYSTORE, CERTIFICATE);
     }
 
+    /** Returns whether the node would run without TLS although no key says so. */
+    static boolean undecided(ConfigValues values) {
+        return !"off".equalsIgnoreCase(values.set(MODE)) && SOURCES.stream().allMatch(key -> values.set(key) == null);
+    }
+
     private static void needs(ConfigValues values, ConfigKeys.Key key, ConfigKeys.Key... oneOf) {
         if (values.set(key) != null && Stream.of(oneOf).allMatch(other -> values.set(other) == null)) {
             values.error(

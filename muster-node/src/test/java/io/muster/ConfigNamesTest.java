@@ -69,4 +69,46 @@ class ConfigNamesTest {
                 .config()
                 .isPresent());
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MUSTER_SECRET, MUSTER_AUTH_SECRET",
+        "MUSTER_SECERT, MUSTER_AUTH_SECRET",
+        "MUSTER_AUTHSECRET, MUSTER_AUTH_SECRET",
+        "MUSTR_AUTH_SECRET, MUSTER_AUTH_SECRET",
+        "MUSTER_CLUSTER_SECRET, MUSTER_AUTH_SECRET",
+        "MUSTER_SECRET_FILE, MUSTER_AUTH_SECRET_FILE",
+        "MUSTER_SSL_KEYSTORE, MUSTER_TLS_KEYSTORE",
+        "MUSTER_CERT_PATH, MUSTER_TLS_CERTIFICATE",
+        "muster.secret, muster.auth.secret"
+    })
+    void aNearMissOfASecurityKeyStopsANodeWithoutCredentials(String wrong, String right) {
+        String secret = "0123456789abcdef".repeat(2);
+        MusterConfig.Problem problem = only(read(wrong, secret, "muster.config.unknown", "warn"));
+        assertTrue(
+                problem.text().contains("did you mean " + right + "? This node would run without TLS"), problem.text());
+        assertTrue(read(wrong, secret, "muster.config.unknown", "warn", "muster.tls.mode", "off")
+                .errors()
+                .isEmpty());
+        assertTrue(read(wrong, "x", "muster.config.unknown", "warn", "muster.auth.secret", secret)
+                .errors()
+                .isEmpty());
+    }
+
+    @Test
+    void theSecretsOfOtherProgramsAreNoNearMiss() {
+        assertTrue(read(
+                        "MUSTER_DB_SECRET",
+                        "x",
+                        "AUTH_SECRET",
+                        "x",
+                        "CLUSTER_AUTH_SECRET",
+                        "x",
+                        "MASTER_SECRET",
+                        "x",
+                        "_",
+                        "x")
+                .errors()
+                .isEmpty());
+    }
 }
