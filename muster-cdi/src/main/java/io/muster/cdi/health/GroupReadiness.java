@@ -3,6 +3,7 @@ package io.muster.cdi.health;
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
 import java.util.Map;
+import io.muster.service.management.internal.Redaction;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -26,7 +27,7 @@ record GroupReadiness(String name, Supplier<ClusterStatus> group) implements Hea
     /** Checks the group, and then a further reason not to be ready. The notes leave the node ready. */
     HealthCheckResponse call(Supplier<Optional<String>> further, Map<String, Optional<String>> notes) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(name);
-        notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, text)));
+        notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, Redaction.withoutPaths(text))));
         try {
             ClusterStatus status = group.get();
             StatusData.add(response, status);
@@ -39,7 +40,7 @@ record GroupReadiness(String name, Supplier<ClusterStatus> group) implements Hea
 
     private static HealthCheckResponse answer(HealthCheckResponseBuilder response, @Nullable String reason) {
         if (reason != null) {
-            response.withData("reason", reason).withData("code", StatusData.code(reason));
+            response.withData("reason", Redaction.withoutPaths(reason)).withData("code", StatusData.code(reason));
         }
         return response.status(reason == null).build();
     }

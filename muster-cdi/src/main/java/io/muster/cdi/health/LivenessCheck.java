@@ -4,6 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
+import io.muster.service.management.internal.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -48,7 +49,7 @@ public class LivenessCheck implements HealthCheck {
             }
             StatusData.add(response, cluster.glance());
             if (reason != null) {
-                response.withData("reason", reason).withData("code", StatusData.code(reason));
+                response.withData("reason", Redaction.withoutPaths(reason)).withData("code", StatusData.code(reason));
             }
             return response.status(reason == null).build();
         } catch (NotReadyException e) {

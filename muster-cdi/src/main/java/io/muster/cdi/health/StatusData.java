@@ -2,6 +2,7 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.Member;
+import io.muster.service.management.internal.Redaction;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
 /** Adds the node status that all health checks report. */
@@ -24,7 +25,7 @@ final class StatusData {
                 .withData("members", status.members().size())
                 .withData("reachable", reachable);
         if (status.warning() != null) {
-            response.withData("warning", status.warning());
+            response.withData("warning", Redaction.withoutPaths(status.warning()));
         }
     }
 

@@ -1,13 +1,18 @@
 package io.muster.cdi.rest;
 
 import io.muster.ApplicationFailedException;
+import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.NotLeaderException;
+import io.muster.NotReadyException;
+import io.muster.StorageException;
 import io.muster.service.management.internal.HttpStatus;
+import io.muster.service.management.internal.Redaction;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP response for a {@link MusterException}. It is separate from the mapper because it needs no REST runtime.
@@ -40,10 +45,19 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
                         failure instanceof ApplicationFailedException
                                 ? APPLIED
                                 : failure.outcome().name())
-                .text("message", failure.getMessage())
+                .text("message", message(failure))
                 .text("commandId", failure.commandId().map(CommandId::toString).orElse(null))
                 .toString();
         return new ErrorAnswer(status, headers, body);
+    }
+
+    /** The text of a node that has halted or cannot store may name its files; that of the application stays whole. */
+    private static @Nullable String message(MusterException failure) {
+        String text = failure.getMessage();
+        boolean ofNode = failure instanceof StorageException
+                || failure instanceof NotReadyException
+                || failure instanceof ApplyHaltedException;
+        return text != null && ofNode ? Redaction.withoutPaths(text) : text;
     }
 
     /** Whole seconds, as the header wants them; zero would mean at once. */

@@ -3,6 +3,7 @@ package io.muster.cdi.rest;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
+import io.muster.service.management.internal.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -91,9 +92,9 @@ public class StatusResource {
                 .text("phase", status.phase().name())
                 .number("lagMillis", status.lagMillis())
                 .number("quorumContactMillis", status.quorumContactMillis())
-                .text("reason", status.reason());
+                .text("reason", status.reason() == null ? null : Redaction.withoutPaths(status.reason()));
         if (status.warning() != null) {
-            json.text("warning", status.warning());
+            json.text("warning", Redaction.withoutPaths(status.warning()));
         }
         return json.toString();
     }

@@ -1,0 +1,28 @@
+package io.muster.service.management.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RedactionTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/etc/muster/secret", "'/srv/my files/secret'", "keys/secret", "C:\\My Keys\\secret", "key=/a"})
+    void aMessageIsCutAtItsPathAndTheNextMessageStays(String path) {
+        assertEquals(
+                "MUSTER-0722 cannot read [see the node's log]. MUSTER-0723 it expires",
+                Redaction.withoutPaths("MUSTER-0722 cannot read " + path + " now. MUSTER-0723 it expires"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "MUSTER-0102 refused by host1/127.0.0.1:9993 and /127.0.0.1:9994",
+                "MUSTER-0202 an I/O error at 5 MiB/s",
+                "MUSTER-0889 this node cannot replay workflow order/42: step 1 differs"
+            })
+    void otherSlashesStay(String message) {
+        assertEquals(message, Redaction.withoutPaths(message));
+    }
+}
