@@ -25,6 +25,9 @@ record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
             return new GraphShape(serializer.codec(field));
         } catch (IllegalArgumentException e) {
             return refused(String.valueOf(e.getMessage()), "Use another type", place, builder);
+        } catch (UnsupportedOperationException e) {
+            String advice = "Start the JVM with --sun-misc-unsafe-memory-access=allow, or remove the annotation";
+            return refused(String.valueOf(e.getMessage()), advice, place, builder);
         }
     }
 

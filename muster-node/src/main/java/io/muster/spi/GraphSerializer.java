@@ -10,6 +10,7 @@ public interface GraphSerializer {
      * @param field a field with the annotation
      * @return its codec
      * @throws IllegalArgumentException if the field's type cannot be saved; the message gives the reason
+     * @throws UnsupportedOperationException if this JVM denies what the serializer needs
      */
     Codec codec(Field field);
 

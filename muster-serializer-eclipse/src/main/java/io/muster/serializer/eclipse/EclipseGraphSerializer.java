@@ -2,6 +2,7 @@ package io.muster.serializer.eclipse;
 
 import io.muster.spi.GraphSerializer;
 import java.lang.reflect.Field;
+import org.eclipse.serializer.memory.XMemory;
 
 /** The {@link GraphSerializer} that uses Eclipse Serializer. Adding this module to the class path activates it. */
 public final class EclipseGraphSerializer implements GraphSerializer {
@@ -10,6 +11,17 @@ public final class EclipseGraphSerializer implements GraphSerializer {
 
     @Override
     public Codec codec(Field field) {
+        requireUnsafe();
         return new GraphCodec(new AllowList(field));
+    }
+
+    /** Without this check, the first snapshot would be the first use. */
+    private static void requireUnsafe() {
+        try {
+            XMemory.free(XMemory.allocate(1));
+        } catch (UnsupportedOperationException | LinkageError e) {
+            throw new UnsupportedOperationException(
+                    "@ObjectGraph needs the memory access of sun.misc.Unsafe, which this JVM denies", e);
+        }
     }
 }

@@ -25,6 +25,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 class GraphCodecTest {
@@ -140,5 +142,25 @@ class GraphCodecTest {
         String problems =
                 new Codecs().of(WithThread.class, field -> true, "").problems().toString();
         assertTrue(problems.contains("WithThread.field") && problems.contains("java.lang.Thread"), problems);
+    }
+
+    /** The other JVM: prints the deployment problems of a field. */
+    static final class Deployment {
+        private Deployment() {}
+
+        public static void main(String[] args) {
+            System.out.println(new Codecs().of(Narrow.class, field -> true, "").problems());
+        }
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_23)
+    void aJvmThatDeniesUnsafeIsADeploymentProblem() throws Exception {
+        String result = OtherJvm.run(
+                directory,
+                System.getProperty("java.home"),
+                List.of("--sun-misc-unsafe-memory-access=deny"),
+                Deployment.class);
+        assertTrue(result.startsWith("0 ") && result.contains("--sun-misc-unsafe-memory-access=allow"), result);
     }
 }

@@ -17,6 +17,12 @@ final class OtherJvm {
     /** Returns the exit code and, after a blank, the output. Classes in the directory come first. */
     static String run(Path directory, Class<?> program, String... args) throws IOException, InterruptedException {
         String home = System.getenv().getOrDefault("JDK21_HOME", System.getProperty("java.home"));
+        return run(directory, home, List.of(), program, args);
+    }
+
+    /** Like the other method, on a given JDK and with options. */
+    static String run(Path directory, String home, List<String> options, Class<?> program, String... args)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(home, "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -24,6 +30,7 @@ final class OtherJvm {
                 "-cp",
                 directory + File.pathSeparator + System.getProperty("java.class.path"),
                 program.getName()));
+        command.addAll(1, options);
         command.addAll(List.of(args));
         Path output = Files.createTempFile(directory, "output", ".txt");
         Process process = new ProcessBuilder(command)
