@@ -4,6 +4,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.MusterConfig;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
+import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
@@ -12,6 +13,8 @@ import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Membership;
 import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether this node is ready to serve a group, by the standard that {@code muster.health} configures. */
@@ -45,6 +48,8 @@ public final class Readiness {
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
+    // The shards whose lost replica may be on its way. It votes again shortly before it serves.
+    private final Set<GroupStateMachine> refilling = ConcurrentHashMap.newKeySet();
 
     Readiness(NodeContext context, NodeHealth health) {
         this.context = context;
@@ -62,14 +67,10 @@ public final class Readiness {
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis) {
         Reason reason = ofNode();
         if (seen.remote() != null) {
-            // Replacing the next node before this one has its replicas back could cost a shard its quorum.
-            Membership.Member own = seen.remote().members().member(context.self());
-            boolean refills = own != null
-                    && (MemberInfo.of(own).rises()
-                            || !context.peerAdmission()
-                                    .founds(0, MemberInfo.of(own).data()));
-            return reason == null && refills ? new Reason(NOT_READY, "a lost replica is being restored") : reason;
+            Reason restoring = ofRemote(seen.remote(), state);
+            return reason == null ? restoring : reason;
         }
+        refilling.remove(state);
         String divergence = state.divergence();
         if (reason == null && divergence != null && state.isDiverged()) {
             reason = Reason.of(divergence);
@@ -102,6 +103,26 @@ public final class Readiness {
                 NOT_READY,
                 "not caught up: index " + state.applied() + " is applied, the leader has committed "
                         + seen.status().leaderCommit() + ", behind for " + lagMillis + " ms");
+    }
+
+    /** Replacing the next node before this one has its replicas back could cost a shard its quorum. */
+    private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
+        if (report.leader() == 0 && context.peerAdmission().wasQuarantined()) {
+            refilling.add(state);
+            return new Reason(NOT_READY, "this node has lost its data, and has not heard from the shard's leader yet");
+        }
+        Membership.Member own = report.members().member(context.self());
+        boolean refills = own != null
+                && (MemberInfo.of(own).rises()
+                        || !context.peerAdmission().founds(0, MemberInfo.of(own).data())
+                        || (refilling.contains(state)
+                                && report.members().electorate().contains(context.self())));
+        if (!refills) {
+            refilling.remove(state);
+            return null;
+        }
+        refilling.add(state);
+        return new Reason(NOT_READY, "a lost replica is being restored");
     }
 
     private @Nullable Reason ofNode() {

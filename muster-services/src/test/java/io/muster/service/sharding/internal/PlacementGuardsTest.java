@@ -74,4 +74,18 @@ class PlacementGuardsTest {
             assertTrue(wiped.glance(SHARD).ready() && wiped.group(SHARD).isLocal());
         }
     }
+
+    @Test
+    void aWipedNodeIsNotReadyBeforeItHoldsItsReplica() {
+        try (PlacedCluster cluster = new PlacedCluster(1, 3, 3, "muster.shards", "1")) {
+            SimNodes sim = cluster.sim;
+            cluster.settle();
+            sim.crash("n1");
+            sim.wipe("n1");
+            sim.restart("n1");
+            MusterNode wiped = sim.node("n1");
+            sim.runUntil("readiness", LIMIT, () -> wiped.glance(SHARD).ready());
+            assertTrue(wiped.group(SHARD).isLocal());
+        }
+    }
 }
