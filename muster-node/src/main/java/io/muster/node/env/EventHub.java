@@ -27,6 +27,7 @@ public final class EventHub {
     private final List<Consumer<ClusterEvent>> listeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new UnqueuedLock();
     private final ArrayDeque<ClusterEvent> queue = new ArrayDeque<>();
+    private final EventLines summary = new EventLines();
     private boolean delivering;
     private long dropped;
     private long secondBegan;
@@ -59,26 +60,40 @@ public final class EventHub {
         start();
     }
 
+    /** Sets the static groups of the node, whose events the log summarizes if they belong to the services. */
+    public void groups(List<String> names) {
+        lock.lock();
+        try {
+            summary.groups(names);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void log(ClusterEvent event) {
         int unlogged = 0;
         int line;
+        String text;
         lock.lock();
         try {
+            text = summary.of(event);
             long now = environment.nanoTime();
             if (now - secondBegan >= SECOND_NANOS) {
                 secondBegan = now;
                 unlogged = Math.max(0, lines - LINES_MAX);
                 lines = 0;
             }
-            line = ++lines;
+            line = text == null ? 0 : ++lines;
         } finally {
             lock.unlock();
         }
         if (unlogged > 0) {
             LOG.log(Level.INFO, unlogged + " more events than were logged");
         }
-        if (line <= LINES_MAX) {
-            LOG.log(Level.INFO, event::toString);
+        if (text == null) {
+            LOG.log(Level.DEBUG, event::toString);
+        } else if (line <= LINES_MAX) {
+            LOG.log(Level.INFO, text);
         }
     }
 

@@ -92,4 +92,23 @@ class EventHubTest {
                             .toList());
         }
     }
+
+    @Test
+    void theGroupsOfTheServicesShareTheirLines() {
+        List<String> groups = List.of("first", "muster-locks", "muster-shard-0", "muster-shard-1");
+        hub.groups(groups);
+        try (LogLines lines = new LogLines()) {
+            for (String group : groups) {
+                hub.publish(new ClusterEvent.LeaderElected(group, 1, "summed"));
+                hub.publish(new ClusterEvent.NodeReady(group, 1, "summed"));
+            }
+            groups.forEach(group -> hub.publish(new ClusterEvent.NodeNotReady(group, 1, "summed", "why")));
+            assertEquals(3, lines.with("node=summed").size());
+            assertEquals(
+                    List.of(
+                            "all 3 groups of the services are ready",
+                            "the groups of the services are not all ready; the first is muster-locks: why"),
+                    lines.with("groups of the services"));
+        }
+    }
 }

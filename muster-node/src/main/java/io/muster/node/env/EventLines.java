@@ -1,0 +1,49 @@
+package io.muster.node.env;
+
+import io.muster.ClusterEvent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the line that a cluster event gets in the log at INFO. The groups of the services have the same news at
+ * nearly the same time, so they get one line when all are ready, and one when that ends. Not thread-safe.
+ */
+final class EventLines {
+    private final Set<String> ready = new HashSet<>();
+    private Set<String> services = Set.of();
+
+    /** Sets the static groups. The first is always logged in full, so that changes of members appear once. */
+    void groups(List<String> names) {
+        services = names.stream()
+                .skip(1)
+                .filter(name -> name.startsWith("muster-"))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the line of an event, or null if it has none. */
+    @Nullable
+    String of(ClusterEvent event) {
+        if (!services.contains(event.group())) {
+            return event.toString();
+        }
+        boolean allReady = ready.size() == services.size();
+        return switch (event) {
+            case ClusterEvent.NodeReady up ->
+                ready.add(up.group()) && ready.size() == services.size()
+                        ? "all " + services.size() + " groups of the services are ready"
+                        : null;
+            case ClusterEvent.NodeNotReady down ->
+                ready.remove(down.group()) && allReady
+                        ? "the groups of the services are not all ready; the first is " + down.group() + ": "
+                                + down.reason()
+                        : null;
+            case ClusterEvent.StorageFailed failed -> failed.toString();
+            case ClusterEvent.ApplyHalted halted -> halted.toString();
+            case ClusterEvent.Diverged diverged -> diverged.toString();
+            default -> null;
+        };
+    }
+}
