@@ -93,6 +93,15 @@ public record ClusterStatus(
         return role.equals("LEADER");
     }
 
+    /** {@return whether this node reaches no majority of the group's voters, so that its view may be out of date} */
+    public boolean inMinority() {
+        List<Member> voters = members.stream().filter(Member::voter).toList();
+        long reached = voters.stream()
+                .filter(voter -> voter.state() != Member.State.UNREACHABLE && voter.state() != Member.State.UNKNOWN)
+                .count();
+        return !voters.isEmpty() && 2 * reached <= voters.size();
+    }
+
     /**
      * Returns whether this node is ready according to {@code muster.health.readiness}.
      *

@@ -10,9 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -94,6 +96,12 @@ class CommonOptions {
                             .version(HttpClient.Version.HTTP_1_1)
                             .connectTimeout(Duration.ofSeconds(3))
                             .build());
+            Set<String> shown = new HashSet<>();
+            client.onWarning(text -> {
+                if (shown.add(text)) {
+                    output.note(text);
+                }
+            });
         }
         return client;
     }

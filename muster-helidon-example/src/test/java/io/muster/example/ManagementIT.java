@@ -137,6 +137,12 @@ class ManagementIT {
                         .startsWith(path.equals("ui") ? "text/html" : "text/javascript"));
                 assertTrue(page.headers().firstValue("Content-Security-Policy").isPresent());
             }
+            HttpResponse<Void> moved = http.send(
+                    HttpRequest.newBuilder(URI.create(url + "/muster/ui/")).build(),
+                    HttpResponse.BodyHandlers.discarding());
+            assertEquals(
+                    url + "/muster/ui", moved.headers().firstValue("Location").orElseThrow());
+            assertTrue(config.matches("(?s).*muster.node.port +\\S.* " + node.clusterPort() + "\\b.*"), config);
             // The stream lasts a minute, so a buffered one would fail this limit.
             AtomicBoolean asked = new AtomicBoolean();
             client.snapshot("default");

@@ -75,7 +75,11 @@ public class ManagementResource {
                         method, route, query, headers::getHeaderString, body, name, security::isUserInRole));
         StreamingOutput entity = answer.body()::writeTo;
         Response.ResponseBuilder response = Response.status(answer.status()).entity(entity);
-        answer.headers().forEach(response::header);
+        // Jakarta REST would resolve a relative location against the application's root, not against the request.
+        answer.headers()
+                .forEach((header, value) -> response.header(
+                        header,
+                        header.equals("Location") ? uri.getAbsolutePath().resolve(value) : value));
         return response.build();
     }
 }

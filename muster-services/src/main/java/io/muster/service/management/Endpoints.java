@@ -1,7 +1,11 @@
 package io.muster.service.management;
 
+import io.muster.ClusterStatus;
 import io.muster.Outcome;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.json.Json;
+import io.muster.service.management.internal.ManagementApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -13,19 +17,33 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a request to the first of several nodes that takes it. */
-record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout) {
+/** Sends a request to the first of several nodes that runs and takes it. */
+record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout, Consumer<String> warnings) {
     /** Lets the node report its own timeout, which says more. */
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
     private static final int BODY_MAX = 64 << 20;
+
+    private static final Duration PROBE = Duration.ofSeconds(3);
+
+    private enum Probe {
+        RUNS,
+        STARTS,
+        SILENT
+    }
 
     static URI address(String text) {
         String url = text.strip().replaceAll("(/muster)?/*$", "");
@@ -37,11 +55,11 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     }
 
     Endpoints only(URI address) {
-        return new Endpoints(http, List.of(address), token, timeout);
+        return new Endpoints(http, List.of(address), token, timeout, warnings);
     }
 
     Endpoints within(Duration limit) {
-        return new Endpoints(http, addresses, token, limit);
+        return new Endpoints(http, addresses, token, limit, warnings);
     }
 
     <T> T get(Class<T> type, String path, @Nullable Object... parameters) {
@@ -81,12 +99,16 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     InputStream open(String method, String path, @Nullable Object... parameters) {
         List<String> failures = new ArrayList<>();
         ManagementException refused = null;
-        for (URI address : addresses) {
+        Deque<URI> unasked = new ArrayDeque<>(addresses);
+        Deque<URI> doubtful = new ArrayDeque<>();
+        while (!unasked.isEmpty() || !doubtful.isEmpty()) {
+            URI address = next(unasked, doubtful);
             try {
                 HttpResponse<InputStream> response = http.send(
                         request(address, method, path, parameters), HttpResponse.BodyHandlers.ofInputStream());
                 InputStream body = new TimedInput(response.body(), timeout.plus(MARGIN));
                 if (response.statusCode() == 200) {
+                    response.headers().firstValue(ManagementApi.MINORITY).ifPresent(this::warnOfMinority);
                     return body;
                 }
                 refused = refusal(address, response.statusCode(), text(body), method);
@@ -119,6 +141,53 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
                         Outcome.DEFINITE,
                         "MUSTER-0774 no node answered: " + String.join(", ", failures)
                                 + "; check the addresses and that the nodes run");
+    }
+
+    private void warnOfMinority(String node) {
+        warnings.accept("MUSTER-0954 node '" + Names.shown(node, 128)
+                + "' reaches no majority of the voters: this is the view of a minority, and may be out of date");
+    }
+
+    /**
+     * Takes the next address whose node runs and answers promptly. The others come last, because a request to a node
+     * that hangs uses up the whole timeout, and a change cannot be repeated elsewhere afterwards.
+     */
+    private URI next(Deque<URI> unasked, Deque<URI> doubtful) {
+        Deque<URI> starting = new ArrayDeque<>();
+        while (!unasked.isEmpty()) {
+            URI address = unasked.remove();
+            Probe found = addresses.size() == 1 ? Probe.RUNS : probe(address);
+            if (found == Probe.RUNS) {
+                starting.reversed().forEach(doubtful::addFirst);
+                return address;
+            }
+            (found == Probe.STARTS ? starting : doubtful).add(address);
+        }
+        starting.reversed().forEach(doubtful::addFirst);
+        return doubtful.remove();
+    }
+
+    private Probe probe(URI address) {
+        var answer = http.sendAsync(request(address, "GET", "node"), HttpResponse.BodyHandlers.ofString());
+        try {
+            HttpResponse<String> response = answer.get(Waits.min(PROBE, timeout).toMillis(), TimeUnit.MILLISECONDS);
+            if (response.statusCode() != 200) {
+                return response.statusCode() == 401 || response.statusCode() == 403 ? Probe.RUNS : Probe.STARTS;
+            }
+            return Json.as(Json.parse(response.body()), NodeInfo.class).groups().stream()
+                            .anyMatch(group -> group.phase() == ClusterStatus.Phase.STARTING
+                                    || group.phase() == ClusterStatus.Phase.RECOVERING)
+                    ? Probe.STARTS
+                    : Probe.RUNS;
+        } catch (InterruptedException e) {
+            // The request itself reports the interrupt.
+            Thread.currentThread().interrupt();
+            return Probe.RUNS;
+        } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
+            return Probe.SILENT;
+        } finally {
+            answer.cancel(true);
+        }
     }
 
     private HttpRequest request(URI address, String method, String path, @Nullable Object... parameters) {

@@ -35,13 +35,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the management API. Each call goes to the first node that takes it, and throws {@link
+ * A client of the management API. Each call goes to the first node that runs and answers, and throws {@link
  * ManagementException} if it fails. This class is thread-safe.
  *
  * <pre>{@code
@@ -51,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ManagementClient implements AutoCloseable {
+    private final AtomicReference<Consumer<String>> warnings =
+            new AtomicReference<>(text -> System.getLogger("io.muster").log(System.Logger.Level.WARNING, text));
     private final Endpoints endpoints;
 
     /**
@@ -85,8 +88,21 @@ public final class ManagementClient implements AutoCloseable {
         if (!token.strip().matches("[!-~]*")) {
             throw new IllegalArgumentException("the token has spaces or characters outside ASCII: give one token");
         }
-        endpoints =
-                new Endpoints(http, addresses.stream().map(Endpoints::address).toList(), token.strip(), timeout);
+        endpoints = new Endpoints(
+                http,
+                addresses.stream().map(Endpoints::address).toList(),
+                token.strip(),
+                timeout,
+                text -> warnings.get().accept(text));
+    }
+
+    /**
+     * Sets who hears that an answer is the view of a minority. By default such a warning is logged.
+     *
+     * @param listener receives the message on the calling thread, before the call returns
+     */
+    public void onWarning(Consumer<String> listener) {
+        warnings.set(Objects.requireNonNull(listener, "listener"));
     }
 
     /** {@return the first node that answers, with its groups} */

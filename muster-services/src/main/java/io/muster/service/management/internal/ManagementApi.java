@@ -26,11 +26,15 @@ import java.util.function.Function;
 
 /** Answers the requests below {@code /muster}: it authorizes, limits, routes and audits them. Thread-safe. */
 public final class ManagementApi {
+    /** The response header in which a node names itself if it reaches no majority of the voters. */
+    public static final String MINORITY = "Muster-Minority";
+
     private static final Logger AUDIT = System.getLogger("io.muster.audit");
     private static final Map<String, String> FILES = Map.of(
             "index.html", "text/html", "app.js", "text/javascript", "app.css", "text/css", "icon.svg", "image/svg+xml");
 
     private final Map<String, Route> routes = new TreeMap<>();
+    private final MusterNode node;
     private final Access access;
     private final EventLog events;
     private final long perMinute;
@@ -45,7 +49,7 @@ public final class ManagementApi {
      * @param configured returns the value and source of a key that is set; called only here
      */
     public ManagementApi(Services services, Function<String, Optional<Setting>> configured) {
-        MusterNode node = services.node();
+        node = services.node();
         Instant started = node.host().clock().instant();
         access = new Access(node.config());
         EventLog log = new EventLog(node.host(), started);
@@ -95,6 +99,13 @@ public final class ManagementApi {
                             .map(set -> key.secret() ? new Setting(key.name(), "***", set.source()) : set)
                             .orElseGet(() -> new Setting(key.name(), key.unset().under(config.preset()), "default")));
         }
+        String port = Integer.toString(config.node().port());
+        settings.computeIfPresent(
+                "muster.node.port",
+                (key, shown) ->
+                        shown.source().equals("default") && !shown.value().equals(port)
+                                ? new Setting(key, port, "muster.peers")
+                                : shown);
         return List.copyOf(settings.values());
     }
 
@@ -121,6 +132,7 @@ public final class ManagementApi {
             arguments.read(route);
             Object value = route.action().apply(arguments);
             response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, value);
+            response = change ? response : markMinority(response);
         } catch (RuntimeException e) {
             ApiResponse.Failure failure = failure(e);
             result = failure.code();
@@ -135,6 +147,10 @@ public final class ManagementApi {
             audit(arguments, admitted, response.status(), result);
         }
         return response;
+    }
+
+    private ApiResponse markMinority(ApiResponse response) {
+        return node.glance(node.groups().getFirst()).inMinority() ? response.with(MINORITY, node.id()) : response;
     }
 
     private static ApiResponse.Failure failure(RuntimeException e) {

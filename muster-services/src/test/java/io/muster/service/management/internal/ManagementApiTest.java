@@ -101,4 +101,13 @@ class ManagementApiTest {
         assertTrue(body.contains("muster.management.admin-token") && body.contains("***"), body);
         assertFalse(body.contains(ADMIN) || body.contains(MONITOR), "a token is shown");
     }
+
+    @Test
+    void aNodeMarksItsAnswersWhileItIsInAMinority() {
+        cluster.sim().runFor(ServiceCluster.TTL);
+        assertEquals(null, send(bearer(MONITOR), "GET", "node", "").headers().get(ManagementApi.MINORITY));
+        cluster.sim().partition("n1");
+        cluster.sim().runFor(ServiceCluster.TTL);
+        assertEquals("n1", send(bearer(MONITOR), "GET", "node", "").headers().get(ManagementApi.MINORITY));
+    }
 }
