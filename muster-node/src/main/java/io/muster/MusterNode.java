@@ -275,6 +275,15 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
+     * Announces that {@link #close} follows when the application has finished its work. From now on, calls fail at once
+     * while most voters of their group are unreachable, so that nodes that stop together do not wait for each other.
+     * This cannot be undone.
+     */
+    public void prepareToClose() {
+        running.prepareToClose();
+    }
+
+    /**
      * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes
      * it. Further calls have no effect.
      */

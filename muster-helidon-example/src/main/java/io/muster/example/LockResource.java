@@ -7,6 +7,7 @@ import io.muster.service.lock.Locks;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Reception;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -136,7 +137,8 @@ public class LockResource {
     }
 
     /** No client can release a lock once HTTP has stopped, and the node would wait for it. */
-    void releaseAll(@Observes @BeforeDestroyed(ApplicationScoped.class) Object event) {
+    void releaseAll(
+            @Observes(notifyObserver = Reception.IF_EXISTS) @BeforeDestroyed(ApplicationScoped.class) Object event) {
         holds.forEach((key, entry) -> host.start("example-hold", () -> release(key)));
     }
 }

@@ -47,6 +47,11 @@ class ClusterIT {
             sessions(cluster);
             contract(cluster.nodes().get(0), cluster.nodes().get(1));
             cluster.awaitEqualDigests();
+            for (NodeProcess node : cluster.nodes()) {
+                assertFalse(node.printed().contains("[group=muster-shard-"), node::printed);
+                assertTrue(node.stop(Duration.ofSeconds(30)));
+                assertFalse(node.printed().matches("(?s).*(SEVERE|exporter has failed).*"), node::printed);
+            }
         }
     }
 

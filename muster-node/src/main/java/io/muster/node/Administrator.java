@@ -222,6 +222,9 @@ final class Administrator implements Administration {
                 throw GroupLifetime.deleted(name, null);
             }
             long now = parts.environment().nanoTime();
+            if (parts.isAbandoned(unit)) {
+                throw unfinished(unit, refusal);
+            }
             if (deadline - now <= 0) {
                 throw refusal == null || begun || so ? unfinished(unit, refusal) : refusal;
             }
@@ -272,6 +275,7 @@ final class Administrator implements Administration {
                 if (leaves(unit, adminRequest)) {
                     return unit.state().applied();
                 }
+                left = parts.isAbandoned(unit) ? 0 : left;
                 if (begun && (left <= patience || hasLeft(unit))) {
                     throw unfinished(unit, null);
                 }

@@ -63,6 +63,10 @@ record NodeComponents(
         return table.all();
     }
 
+    boolean isAbandoned(LocalGroup group) {
+        return view.isAbandoned(group.driver().snapshot());
+    }
+
     /** State of the replicas, as the loop has published it last. */
     List<Status> statuses() {
         return statuses(table.all());

@@ -15,10 +15,13 @@ import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.state.Applier;
+import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
@@ -50,6 +53,7 @@ final class NodeRuntime implements RunningNode {
     private final Requests requests;
     private final MetricsCollector metrics;
     private final NodeHealth health;
+    private final StoppingPeers stoppingPeers;
     private final Host host;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -72,6 +76,8 @@ final class NodeRuntime implements RunningNode {
         }
         this.administration = new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots);
         this.health = parts.health();
+        parts.events().groups(List.copyOf(parts.table().staticGroups().keySet()));
+        this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
     }
 
     @Override
@@ -163,6 +169,11 @@ final class NodeRuntime implements RunningNode {
     }
 
     @Override
+    public void prepareToClose() {
+        health.announceStop();
+    }
+
+    @Override
     public void close() {
         if (!closing.compareAndSet(false, true)) {
             return;
@@ -175,7 +186,10 @@ final class NodeRuntime implements RunningNode {
         if (health.failure() == null) {
             tellStop();
             handOver(drained);
-            awaitBriefly(() -> parts.statuses().stream().anyMatch(NodeRuntime::changesVoters), drained);
+            awaitBriefly(
+                    () -> parts.groups().values().stream()
+                            .anyMatch(unit -> changesVoters(status(unit)) && !parts.isAbandoned(unit)),
+                    drained);
         }
         parts.admission().shut(health::refusal);
         if (health.failure() == null) {
@@ -213,7 +227,20 @@ final class NodeRuntime implements RunningNode {
             }
         }
         awaitBriefly(
-                () -> led.stream().anyMatch(unit -> leads(unit) || status(unit).leader() == 0), deadline);
+                () -> led.stream().anyMatch(unit -> (leads(unit) || status(unit).leader() == 0) && hasSuccessor(unit)),
+                deadline);
+    }
+
+    /** Returns whether a voter that stays may still be elected. */
+    private boolean hasSuccessor(LocalGroup unit) {
+        PublishedStatus seen = unit.driver().snapshot();
+        Membership members = seen.status().membership();
+        return !parts.isAbandoned(unit)
+                && members.members().stream()
+                        .filter(member -> members.electorate().contains(member.key())
+                                && parts.view().reached(seen, member.key()))
+                        .map(member -> MemberInfo.of(member).id())
+                        .anyMatch(voter -> !voter.equals(id()) && !stoppingPeers.contains(voter));
     }
 
     /**
@@ -246,7 +273,7 @@ final class NodeRuntime implements RunningNode {
 
     private boolean busy() {
         for (LocalGroup unit : parts.groups().values()) {
-            if (unit.driver().snapshot().proposals() > 0) {
+            if (unit.driver().snapshot().proposals() > 0 && !parts.isAbandoned(unit)) {
                 return true;
             }
         }

@@ -236,6 +236,14 @@ final class StartingNode implements RunningNode {
     }
 
     @Override
+    public void prepareToClose() {
+        RunningNode node = opened;
+        if (node != null) {
+            node.prepareToClose();
+        }
+    }
+
+    @Override
     public void close() {
         closing = true;
         worker.stop();

@@ -110,6 +110,9 @@ public interface RunningNode extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
     }
 
+    /** Announces a stop; see {@link io.muster.MusterNode#prepareToClose}. */
+    default void prepareToClose() {}
+
     /**
      * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes
      * it. Further calls have no effect.

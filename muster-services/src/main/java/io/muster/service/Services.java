@@ -326,6 +326,7 @@ public final class Services implements AutoCloseable {
         Duration grace =
                 config.duration(ConfigKeys.named("muster.shutdown.grace")).orElseThrow();
         if (draining.compareAndSet(false, true)) {
+            known.prepareToClose();
             CompletableFuture<?>[] all = shardsAnd(modules.values())
                     .map(module -> startDrain(module, host, grace))
                     .toArray(CompletableFuture<?>[]::new);

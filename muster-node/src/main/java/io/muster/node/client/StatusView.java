@@ -8,6 +8,7 @@ import io.muster.duty.Worker;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeThreads;
 import io.muster.node.env.TickClock;
+import io.muster.node.loop.Abandonment;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.FailureDetector;
@@ -91,6 +92,11 @@ public final class StatusView {
         long leader = seen.status().leader();
         boolean sure = leader == self ? leadingTerm(seen, now) > 0 : quorum(seen, now);
         return sure ? context.nameOf(leader) : null;
+    }
+
+    /** Returns whether this node is about to stop and cannot reach the group's quorum, so that no wait pays. */
+    public boolean isAbandoned(PublishedStatus seen) {
+        return Abandonment.applies(context, seen);
     }
 
     /** Whether a node is a member and in contact. */

@@ -45,6 +45,7 @@ public final class NodeHealth {
 
     // changed by comparing: a failure while the node starts or stops must not be painted over
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
+    private volatile boolean stopAnnounced;
     private volatile @Nullable Missing missing;
     private volatile LogSpace room = LogSpace.AMPLE;
     private volatile @Nullable String warning;
@@ -125,7 +126,18 @@ public final class NodeHealth {
         phase.compareAndSet(Phase.STARTING, Phase.RUNNING);
     }
 
+    /** Records that a stop follows, although the node still takes calls. */
+    public void announceStop() {
+        stopAnnounced = true;
+    }
+
+    /** Returns whether the node is stopping or about to. */
+    public boolean isStopAnnounced() {
+        return stopAnnounced;
+    }
+
     public void stopping() {
+        announceStop();
         phase.updateAndGet(now -> now == Phase.HALTED || now == Phase.STOPPED ? now : Phase.STOPPING);
     }
 

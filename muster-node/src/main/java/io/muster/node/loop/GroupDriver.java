@@ -244,6 +244,7 @@ public final class GroupDriver {
             steps.tick(tick);
         }
         changed = true;
+        Abandonment.endCalls(groupContext.node(), snapshot(), calls, reads, now);
         calls.tick(now);
         reads.tick(now);
         coordinator.tick(snapshot().status(), now);

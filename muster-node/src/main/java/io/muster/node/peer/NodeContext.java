@@ -123,6 +123,16 @@ public final class NodeContext implements NodePorts {
     }
 
     @Override
+    public boolean alive(long key) {
+        return failureDetector().alive(key);
+    }
+
+    @Override
+    public boolean stopAnnounced() {
+        return health.isStopAnnounced();
+    }
+
+    @Override
     public @Nullable MusterException full(@Nullable CommandId id, LongSupplier underway) {
         return health.full(id, () -> underway.getAsLong() > config.storage().segmentSize() / UNDERWAY);
     }

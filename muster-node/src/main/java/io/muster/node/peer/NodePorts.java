@@ -52,6 +52,16 @@ public interface NodePorts {
     /** Whether this node is about to stop and takes nothing new for others. */
     boolean stopping();
 
+    /** Whether this node is stopping or about to; on any thread. */
+    default boolean stopAnnounced() {
+        return stopping();
+    }
+
+    /** Whether a node is this one, or was in contact at the last tick; on any thread. */
+    default boolean alive(long key) {
+        return key == self() || connected(key);
+    }
+
     /**
      * Why no command may be appended here for want of room on the disk, null if it may.
      *

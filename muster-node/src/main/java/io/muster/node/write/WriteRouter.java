@@ -366,6 +366,15 @@ public final class WriteRouter {
         retry(now);
     }
 
+    /** Ends all commands as their deadlines would. */
+    public void expireAll(long now) {
+        for (WriteCall call : List.copyOf(outstanding)) {
+            if (!call.settled() && call.kind == EntryKind.COMMAND) {
+                expire(call, now);
+            }
+        }
+    }
+
     /** Finds what has kept a call until its deadline, which need not be what it has met last. */
     private void explain(WriteCall call, @Nullable MusterException ahead) {
         if (call.refusal == null && ahead != null) {

@@ -112,6 +112,11 @@ final class WatchedNode implements RunningNode {
 
     /** Stops in order, unless the machine has crashed meanwhile: then there is nobody left to stop. */
     @Override
+    public void prepareToClose() {
+        node.prepareToClose();
+    }
+
+    @Override
     public void close() {
         if (machine.node() == node) {
             machine.stop();

@@ -198,10 +198,24 @@ public final class LockService implements Locks {
     public void stop() {
         // Only now, because running work and the application's shutdown code may need a lock in order to finish.
         requests.stop();
-        keeper.holds().forEach(hold -> await(hold.ended(), graceEnd));
+        awaitReleases();
         keeper.stop();
         expirer.stop();
         unsubscribe.run();
+    }
+
+    /** Without a quorum the lease cannot be renewed, so holders then get only as long as interrupted work. */
+    private void awaitReleases() {
+        CompletableFuture<?> released =
+                CompletableFuture.allOf(keeper.holds().stream().map(Hold::ended).toArray(CompletableFuture<?>[]::new));
+        while (!released.isDone() && Waits.left(host, graceEnd).isPositive()) {
+            boolean alone = group.node().glance(group.group().name()).inMinority();
+            Duration wait = alone ? Campaign.AFTER_INTERRUPT : Duration.ofMillis(100);
+            Waits.doneUninterruptibly(host, released, Waits.min(Waits.left(host, graceEnd), wait));
+            if (alone) {
+                return;
+            }
+        }
     }
 
     private void await(CompletableFuture<?> future, long deadline) {

@@ -282,6 +282,11 @@ final class ScheduleLoop {
                 }
                 return reply instanceof CoordinationReply.Done;
             } catch (MusterException e) {
+                if (tenure.cancelled()
+                        && group.node().glance(group.group().name()).inMinority()) {
+                    // A stop does not wait for a quorum that is gone. The next holder finds what was not recorded.
+                    return false;
+                }
                 pauseAfter(e);
             }
         }

@@ -1,0 +1,49 @@
+package io.muster.node;
+
+import io.muster.Requests;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.SystemThreads;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds out which peers are stopping too. A stopping node accepts no leadership, so nodes that stop together would
+ * otherwise wait for each other's transfers. Used by the stopping thread only.
+ */
+final class StoppingPeers {
+    private static final String TOPIC = "muster.stopping";
+
+    /** Most transfers end sooner, and need no question. */
+    private static final Duration PERIOD = Duration.ofMillis(250);
+
+    private final Requests requests;
+    private final NodeEnvironment environment;
+    private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
+    private final Map<String, Long> askAt = new HashMap<>();
+
+    /** Starts to answer the same question. */
+    StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
+        this.requests = requests;
+        this.environment = environment;
+        requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
+    }
+
+    /** Returns whether a peer has said that it is stopping, without waiting. An older release never says so. */
+    boolean contains(String peer) {
+        CompletableFuture<byte[]> answer = answers.get(peer);
+        boolean open = answer != null && !answer.isDone();
+        if (answer != null && !open && !answer.isCompletedExceptionally() && answer.join().length > 0) {
+            return true;
+        }
+        long now = environment.nanoTime();
+        if (!open && now - askAt.computeIfAbsent(peer, first -> now + PERIOD.toNanos()) >= 0) {
+            askAt.put(peer, now + PERIOD.toNanos());
+            answers.put(
+                    peer, SystemThreads.asSystem(() -> requests.send(peer, TOPIC, new byte[0], Duration.ofSeconds(1))));
+        }
+        return false;
+    }
+}
