@@ -132,7 +132,9 @@ public final class MusterLifecycle {
         LOG.log(
                 Level.INFO,
                 () -> "node " + node.id() + " started with "
-                        + deployment.beans().size() + " replicated beans in groups " + node.groups());
+                        + deployment.beans().size() + " replicated beans in groups "
+                        + deployment.byGroup().keySet() + ", and "
+                        + node.groups().size() + " groups in all");
     }
 
     /** Starts singletons, schedules and other background work of the services. */

@@ -1,11 +1,11 @@
 package io.muster.node.call;
 
-import io.muster.node.env.UnqueuedLock;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.UnqueuedLock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,6 +1,5 @@
 package io.muster.node.client;
 
-import io.muster.node.env.SystemThreads;
 import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
@@ -17,6 +16,7 @@ import io.muster.node.call.Request;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.env.StepObserver;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.ReadLeases;
 import io.muster.node.state.GroupStateMachine;
@@ -315,7 +315,8 @@ public final class GroupReads {
     private <T extends @Nullable Object> void start(Reading<T> reading, CompletableFuture<T> result) {
         try {
             if (reading.mayRead()) {
-                SystemThreads.answer(environment, SystemThreads.callerIsSystem(environment), () -> finish(reading, result, true));
+                SystemThreads.answer(
+                        environment, SystemThreads.callerIsSystem(environment), () -> finish(reading, result, true));
                 return;
             }
             // The stage is added before the loop knows the call, so that the query never runs on this thread.

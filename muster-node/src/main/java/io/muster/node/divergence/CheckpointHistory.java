@@ -137,7 +137,7 @@ final class CheckpointHistory {
         long began = context.now();
         try {
             return state.handler().comparedDigest();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.log(
                     Level.WARNING,
                     () -> "the digest of group " + context.group() + " failed; only results are compared",

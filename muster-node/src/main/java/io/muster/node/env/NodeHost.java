@@ -1,9 +1,8 @@
 package io.muster.node.env;
 
-import java.util.function.Supplier;
+import io.muster.Host;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
-import io.muster.Host;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Host} on a node's environment. */

@@ -1,8 +1,7 @@
 package io.muster.node.env;
 
-import io.muster.NotReadyException;
-import java.util.Objects;
 import io.muster.CommandId;
+import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.raft.Entry;
@@ -13,6 +12,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -43,6 +43,11 @@ public final class NoticeHub {
         this.environment = environment;
     }
 
+    /** Returns the environment of the group's node. */
+    public NodeEnvironment environment() {
+        return environment;
+    }
+
     /** Adds a subscriber, which runs with the caller's context class loader. */
     public AutoCloseable subscribe(Subscriber subscriber) {
         Subscription added = new Subscription(Objects.requireNonNull(subscriber, "subscriber"));

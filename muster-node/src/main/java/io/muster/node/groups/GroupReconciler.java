@@ -1,12 +1,12 @@
 package io.muster.node.groups;
 
-import io.muster.node.env.SystemThreads;
 import io.muster.ClusterEvent;
 import io.muster.Consistency;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.client.Watches;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.env.TickClock;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;

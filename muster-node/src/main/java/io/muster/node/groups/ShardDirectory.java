@@ -1,10 +1,10 @@
 package io.muster.node.groups;
 
-import io.muster.node.env.SystemThreads;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
@@ -179,15 +179,17 @@ public final class ShardDirectory {
                 .toList();
         enabled.keySet().retainAll(members);
         for (String member : members) {
-            var unused = SystemThreads.asSystem(() -> requests.send(member, TOPIC, body, PERIOD)).whenComplete((answer, failure) -> {
-                if (failure == null) {
-                    enabled.put(member, true);
-                } else if (failure instanceof RequestException e && e.reason() == RequestException.Reason.NOT_SERVED) {
-                    enabled.put(member, false);
-                } else {
-                    enabled.remove(member);
-                }
-            });
+            var unused = SystemThreads.asSystem(() -> requests.send(member, TOPIC, body, PERIOD))
+                    .whenComplete((answer, failure) -> {
+                        if (failure == null) {
+                            enabled.put(member, true);
+                        } else if (failure instanceof RequestException e
+                                && e.reason() == RequestException.Reason.NOT_SERVED) {
+                            enabled.put(member, false);
+                        } else {
+                            enabled.remove(member);
+                        }
+                    });
         }
     }
 

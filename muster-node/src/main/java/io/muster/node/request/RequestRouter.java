@@ -1,11 +1,11 @@
 package io.muster.node.request;
 
-import io.muster.node.env.SystemThreads;
 import io.muster.RequestException.Reason;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.node.call.CallFuture;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.Payload;
 import io.muster.wire.DirectCall;

@@ -35,8 +35,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +243,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     /** Takes hold of the state, to be written while entries are applied; null if it cannot be done. Applier only. */
     @Nullable
     StateWriter freeze() {
-        return state.freeze();
+        return GuardedWriter.capture(state::freeze, notices.environment());
     }
 
     /** Writes the state. Applier only: nothing is applied meanwhile, and readers go on. */
@@ -253,7 +251,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     public void save(OutputStream out) throws IOException {
         LockedSection section = LockedSection.enter();
         try {
-            state.save(out);
+            new GuardedWriter(state::save, notices.environment()).write(out);
         } finally {
             Thread.interrupted();
             section.leave();
@@ -359,7 +357,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
         try {
             if (!lock.lockRead(nanos)) {
-                String why = nanos > 0 ? "a command is being applied and does not end" : "its time ran out before the query could begin";
+                String why = nanos > 0
+                        ? "a command is being applied and does not end"
+                        : "its time ran out before the query could begin";
                 throw new ReadTimeoutException(why + "; index " + applied + " is the last one that is applied");
             }
         } catch (InterruptedException e) {

@@ -8,6 +8,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -189,6 +190,12 @@ class RuntimesIT {
         });
         assertEquals("9", server.call("take", "pen"));
         // Idle threads of the pools end by themselves.
-        Await.until("the end of the old threads", PATIENCE, () -> server.threads().stream().noneMatch(threads::contains));
+        Await.until("the end of the old threads", PATIENCE, () -> {
+            try {
+                return server.threads().stream().noneMatch(threads::contains);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 }

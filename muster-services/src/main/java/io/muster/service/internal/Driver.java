@@ -1,14 +1,14 @@
 package io.muster.service.internal;
 
-import java.util.Optional;
-import io.muster.spi.Repeater;
 import io.muster.ClusterStatus;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.spi.Repeater;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**

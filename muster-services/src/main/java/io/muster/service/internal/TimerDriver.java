@@ -24,13 +24,15 @@ public final class TimerDriver {
         this.tick = tick;
         Driver made = new Driver(group.host(), group.group().name() + "-timers");
         this.driver = made;
-        this.unsubscribe = group.host().system().withCallbacks(() -> group.subscribe(
-                notice -> {
-                    if (notice instanceof Timers.Notice && group.leadingTerm() > 0) {
-                        made.wake();
-                    }
-                },
-                made::wake));
+        this.unsubscribe = group.host()
+                .system()
+                .withCallbacks(() -> group.subscribe(
+                        notice -> {
+                            if (notice instanceof Timers.Notice && group.leadingTerm() > 0) {
+                                made.wake();
+                            }
+                        },
+                        made::wake));
     }
 
     /** Starts the driver of a group, given the command whose apply takes the due timers. */

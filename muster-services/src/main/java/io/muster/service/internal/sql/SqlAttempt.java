@@ -1,18 +1,18 @@
 package io.muster.service.internal.sql;
 
-import java.util.Optional;
-import io.muster.spi.Repeater;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import io.muster.spi.Repeater;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;

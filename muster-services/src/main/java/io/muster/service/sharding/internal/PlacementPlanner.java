@@ -104,7 +104,8 @@ final class PlacementPlanner {
         node.requests().serve(TOPIC, body -> {
             Request request = Objects.requireNonNull(REQUESTS.decode(body));
             return new CompletableFuture<byte[]>()
-                    .completeAsync(() -> OFFERS.encode(answer(request)), task -> host.system().execute("muster-placement", task));
+                    .completeAsync(() -> OFFERS.encode(answer(request)), task -> host.system()
+                            .execute("muster-placement", task));
         });
         node.telemetry().gauge("muster_placement_misplaced", () -> misplaced);
         node.telemetry().gauge("muster_placement_blocked", () -> problem.isEmpty() ? 0 : 1);

@@ -1,6 +1,5 @@
 package io.muster.service.sharding.internal;
 
-import java.util.concurrent.Executor;
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
@@ -26,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 

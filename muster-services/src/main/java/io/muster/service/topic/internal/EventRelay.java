@@ -47,8 +47,10 @@ final class EventRelay {
 
     /** Starts the relay, and returns the action that stops it. */
     Runnable start() {
-        Runnable unsubscribe =
-                topics.host().system().withCallbacks(() -> ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake));
+        Runnable unsubscribe = topics.host()
+                .system()
+                .withCallbacks(() ->
+                        ServiceGroup.subscribe(topics.node().group(source), notice -> wakeLeader(), driver::wake));
         driver.start(this::step);
         return () -> {
             unsubscribe.run();

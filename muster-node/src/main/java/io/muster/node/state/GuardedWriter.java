@@ -1,0 +1,36 @@
+package io.muster.node.state;
+
+import io.muster.node.env.NodeEnvironment;
+import io.muster.spi.StateWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Turns an error of the application's saving code into an exception. Saving changes no state, so the node goes on. */
+record GuardedWriter(StateWriter writer, NodeEnvironment environment) implements StateWriter {
+    /** Captures a state, or returns null if it cannot be captured. */
+    static @Nullable StateWriter capture(Supplier<@Nullable StateWriter> freeze, NodeEnvironment environment) {
+        try {
+            StateWriter frozen = freeze.get();
+            return frozen == null ? null : new GuardedWriter(frozen, environment);
+        } catch (Error e) {
+            throw notSaved(e, environment);
+        }
+    }
+
+    @Override
+    public void write(OutputStream out) throws IOException {
+        try {
+            writer.write(out);
+        } catch (Error e) {
+            throw notSaved(e, environment);
+        }
+    }
+
+    private static IllegalStateException notSaved(Error failure, NodeEnvironment environment) {
+        environment.rethrowIfFatal(failure);
+        return new IllegalStateException(
+                "saving the state threw " + failure.getClass().getName(), failure);
+    }
+}
