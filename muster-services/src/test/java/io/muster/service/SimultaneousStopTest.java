@@ -46,7 +46,7 @@ class SimultaneousStopTest {
                             .online()
                             .orTimeout(60, TimeUnit.SECONDS)
                             .join();
-                    n1.node().administration().transfer(group, "n" + (1 + groups.indexOf(group)), PATIENCE);
+                    n1.node().administration().transfer(group, "n" + (1 + groups.indexOf(group) % 2), PATIENCE);
                 }
                 n1.drain();
                 n2.drain();
