@@ -2,8 +2,8 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
-import java.util.Map;
 import io.muster.service.management.internal.Redaction;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
