@@ -75,12 +75,12 @@ final class Administrator implements Administration {
 
     @Override
     public void snapshot(String group, Duration timeout) {
-        new OnlineBackup(parts, loop, snapshots, timeout).snapshot(group);
+        new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).snapshot(group);
     }
 
     @Override
     public Backup backup(OutputStream out, Duration timeout) {
-        return new OnlineBackup(parts, loop, snapshots, timeout).write(out);
+        return new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).write(out);
     }
 
     @Override

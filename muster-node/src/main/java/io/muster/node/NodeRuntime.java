@@ -70,10 +70,9 @@ final class NodeRuntime implements RunningNode {
         this.parts = parts;
         this.metrics = metrics;
         this.loop = loop;
-        RemoteSnapshots snapshots = new RemoteSnapshots(parts, loop, requests, host);
-        if (directory != null) {
-            snapshots.serve();
-        }
+        WritePauses pauses = new WritePauses(parts, loop);
+        new SnapshotLender(parts, loop, host, pauses).serve(requests);
+        RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
         this.administration = new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots);
         this.health = parts.health();
         parts.events().groups(List.copyOf(parts.table().staticGroups().keySet()));

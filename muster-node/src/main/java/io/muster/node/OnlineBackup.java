@@ -2,91 +2,86 @@ package io.muster.node;
 
 import io.muster.Backup;
 import io.muster.BackupException;
-import io.muster.CallInterruptedException;
 import io.muster.GroupException;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
-import io.muster.node.call.Request;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.state.Capture;
 import io.muster.node.storage.BackupFormat;
 import io.muster.node.storage.GroupIds;
-import io.muster.raft.EntryId;
-import io.muster.raft.SnapshotMark;
-import io.muster.snapshot.SnapshotReader;
-import io.muster.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * One call that takes snapshots and streams them as a backup, on the caller's thread.
+ * One call that saves a {@link ConsistentCut} of all groups and streams it as a backup, on the caller's thread.
  *
- * <p>An open reader pins its snapshot, so a slow destination delays neither writes nor compaction. The capture starts
- * again if a group is created or deleted during it, so the saved catalog always lists exactly the saved groups.
+ * <p>It tries again if the cut fails, or if a group is created or deleted during it. So the saved catalog always lists
+ * exactly the saved groups.
  */
 final class OnlineBackup {
-    private static final long POLL_NANOS = 1_000_000;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
+    /** The attempts before a backup gives up because of members that cannot pause. */
+    private static final int ATTEMPTS_WITH_OUTDATED = 3;
+
+    private final BackupCall call;
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
-    private final Duration timeout;
-    private final long deadline;
     private final RemoteSnapshots remote;
-    private final List<RemoteSnapshots.Borrowed> borrowed = new ArrayList<>();
-    private final Map<Backup.Part, RemoteSnapshots.Borrowed> remoteParts = new LinkedHashMap<>();
-    private final Map<Backup.Part, SnapshotReader> readers = new LinkedHashMap<>();
+    private final List<GroupSnapshot> snapshots = new ArrayList<>();
+    private final Set<String> outdated = new ConcurrentSkipListSet<>();
 
-    OnlineBackup(NodeComponents parts, Mailbox<Request> loop, RemoteSnapshots remote, Duration timeout) {
+    OnlineBackup(BackupCall call, RemoteSnapshots remote) {
+        this.call = call;
+        this.parts = call.parts();
         this.remote = remote;
-        this.parts = parts;
-        this.loop = loop;
-        this.timeout = timeout;
-        this.deadline = parts.environment().nanoTime() + timeout.toNanos();
     }
 
-    void snapshot(String group) {
-        LocalGroup unit = parts.table().demand(group);
-        if (!unit.handle().isLocal()) {
-            throw refused(group, "it is placed on other nodes. Call one of them");
+    void snapshot(String name) {
+        LocalGroup group = parts.table().demand(name);
+        if (!group.handle().isLocal()) {
+            throw LocalSnapshot.refused(name, "it is placed on other nodes. Call one of them");
         }
-        if (!take(List.of(unit))) {
-            throw unit.handle().isLocal()
-                    ? GroupLifetime.deleted(group, null)
-                    : unit.driver().placement().notHere();
+        LocalSnapshot snapshot = new LocalSnapshot(call, group);
+        try {
+            var unusedReady = snapshot.prepare();
+            var unusedRequested = snapshot.capture(Capture.CURRENT);
+            while (snapshot.poll() == null) {
+                call.pause("the snapshot of group '" + name + "' was not complete");
+            }
+        } catch (BackupCall.RetryException missed) {
+            if (!group.handle().isLocal()) {
+                throw group.driver().placement().notHere();
+            }
+            if (!group.equals(parts.groups().get(name))) {
+                throw GroupLifetime.deleted(name, null);
+            }
+            throw new BackupException(BackupException.Reason.FAILED, missed.getMessage() + ": try again", missed);
+        } finally {
+            snapshot.close();
         }
-    }
-
-    /** Opens a fresh snapshot of one group until {@link #release}. */
-    Map.Entry<Backup.Part, SnapshotReader> open(LocalGroup unit) {
-        if (!take(List.of(unit)) || !pin(unit)) {
-            throw unit.driver().placement().notHere();
-        }
-        return readers.entrySet().iterator().next();
     }
 
     Backup write(OutputStream out) {
         LockedSection.forbid("an administration call");
         try {
-            while (!capture()) {
-                release();
-                pause("groups were still changing or starting, or a shard had no known leader");
-            }
+            Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();
-            List<Backup.Part> all = new ArrayList<>(readers.keySet());
-            all.addAll(remoteParts.keySet());
-            return BackupFormat.write(out, now, parts.config().node(), all, this::copy);
+            return BackupFormat.write(
+                    out, now, parts.config().node(), List.copyOf(saved.keySet()), (part, to) -> Objects.requireNonNull(
+                                    saved.get(part))
+                            .copy(part, to));
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(
                     BackupException.Reason.FAILED, "the backup is incomplete: " + e + ". Discard it and try again", e);
@@ -95,223 +90,107 @@ final class OnlineBackup {
         }
     }
 
-    /** Opens a fresh snapshot of every group. Returns false if the set of groups has changed. */
-    private boolean capture() {
+    private Map<Backup.Part, GroupSnapshot> captureAll() {
+        Duration pause = FIRST_PAUSE;
+        for (int attempts = 1; ; attempts++) {
+            String reason;
+            try {
+                return attempt(pause);
+            } catch (BackupCall.RetryException e) {
+                reason = String.valueOf(e.getMessage());
+            } catch (GroupException e) {
+                reason = "groups were still being deleted or moved";
+            }
+            release();
+            if (attempts >= ATTEMPTS_WITH_OUTDATED && !outdated.isEmpty()) {
+                throw new BackupException(
+                        BackupException.Reason.REFUSED,
+                        "the nodes " + outdated + " run an older release, which cannot take part in a consistent"
+                                + " backup: finish the rolling restart, or call one of these nodes",
+                        null);
+            }
+            // Writes get most of the time, and the random part separates concurrent backups.
+            long resume = call.now() + parts.environment().random().nextLong(pause.toNanos(), 3 * pause.toNanos());
+            do {
+                call.pause(reason);
+            } while (resume - call.now() > 0);
+            pause = Duration.ofNanos(Math.min(2 * pause.toNanos(), WritePauses.LONGEST.toNanos()));
+        }
+    }
+
+    private Map<Backup.Part, GroupSnapshot> attempt(Duration pause) {
         GroupCatalog catalog = parts.table().catalog();
-        List<LocalGroup> units = new ArrayList<>(parts.table().staticGroups().values());
-        long version = 0;
-        if (catalog != null) {
-            LocalGroup list = parts.table().demand(GroupIds.CATALOG_NAME);
-            list.handle().catchUp(remaining());
-            // Under the lock, the applied index includes the entry that made this version.
-            version = list.state().read(catalog::version, remaining().toNanos());
-            if (!addCreated(catalog, units)) {
-                return false;
+        List<LocalGroup> groups = new ArrayList<>(parts.table().staticGroups().values());
+        long version = catalog == null ? 0 : addCreated(catalog, groups);
+        long attempt = remote.newAttempt();
+        for (LocalGroup group : groups) {
+            snapshots.add(
+                    group.handle().isLocal()
+                            ? new LocalSnapshot(call, group)
+                            : remote.borrow(call, attempt, group, outdated));
+        }
+        new ConsistentCut(call, snapshots).capture(remote, attempt, pause, outdated);
+        Map<Backup.Part, GroupSnapshot> saved = awaitAll();
+        if (catalog != null && version(catalog) != version) {
+            throw new BackupCall.RetryException("groups were still being created or deleted");
+        }
+        return saved;
+    }
+
+    /** Reads under the lock, so that the version belongs to the applied index. */
+    private long version(GroupCatalog catalog) {
+        LocalGroup list = parts.table().demand(GroupIds.CATALOG_NAME);
+        return list.state().read(catalog::version, call.remaining().toNanos());
+    }
+
+    /** Adds the groups that were created at run time, and returns the version of the catalog. */
+    private long addCreated(GroupCatalog catalog, List<LocalGroup> groups) {
+        parts.table().demand(GroupIds.CATALOG_NAME).handle().catchUp(call.remaining());
+        long version = version(catalog);
+        catalog.groups().forEach((name, listed) -> {
+            if (listed.deleted()) {
+                return;
             }
-        }
-        if (!borrow(units) || !take(units) || !units.stream().allMatch(this::pin)) {
-            return false;
-        }
-        borrowed.forEach(snapshot -> remoteParts.put(snapshot.part(remaining()), snapshot));
-        return catalog == null || catalog.version() == version;
-    }
-
-    /** Requests the shards that this node lacks and takes them off the list. Returns false if one has no leader. */
-    private boolean borrow(List<LocalGroup> units) {
-        long backup = remote.newBackup();
-        for (LocalGroup unit : List.copyOf(units)) {
-            if (!unit.handle().isLocal()) {
-                RemoteSnapshots.Borrowed snapshot = remote.borrow(backup, unit, remaining());
-                if (snapshot == null) {
-                    return false;
-                }
-                borrowed.add(snapshot);
-                units.remove(unit);
+            if (parts.table().lacks(name, listed.id())) {
+                throw LocalSnapshot.refused(
+                        name, "it does not run on this node. Use a node that runs it, or delete the group");
             }
-        }
-        return true;
-    }
-
-    private boolean addCreated(GroupCatalog catalog, List<LocalGroup> units) {
-        for (Map.Entry<String, GroupCatalog.Listed> each : catalog.groups().entrySet()) {
-            String name = each.getKey();
-            int id = each.getValue().id();
-            LocalGroup unit = parts.groups().get(name);
-            if (each.getValue().deleted()) {
-                continue;
+            LocalGroup group = parts.groups().get(name);
+            if (group == null || group.driver().id() != listed.id()) {
+                throw new BackupCall.RetryException("group '" + name + "' was still starting");
             }
-            if (parts.table().lacks(name, id)) {
-                throw refused(name, "it does not run on this node. Use a node that runs it, or delete the group");
-            }
-            if (unit == null || unit.driver().id() != id) {
-                return false;
-            }
-            units.add(unit);
-        }
-        return true;
-    }
-
-    /** Takes the snapshots concurrently. Returns false if a group was deleted. */
-    private boolean take(List<LocalGroup> units) {
-        Map<LocalGroup, CompletableFuture<Boolean>> requests = new LinkedHashMap<>();
-        try {
-            units.forEach(OnlineBackup::requireSavable);
-            units.forEach(unit -> unit.handle().catchUp(remaining()));
-            for (LocalGroup unit : units) {
-                long index = unit.state().applied();
-                CompletableFuture<Boolean> done = new CompletableFuture<>();
-                requests.put(unit, done);
-                while (!loop.offer(new Request.Run(() -> unit.driver().takeSnapshot(index, done)))) {
-                    pause("this node was overloaded");
-                }
-            }
-            requests.forEach(this::await);
-            units.forEach(OnlineBackup::requireSavable);
-            return true;
-        } catch (GroupException deleted) {
-            return false;
-        } finally {
-            requests.values().forEach(done -> done.cancel(false));
-        }
-    }
-
-    private void await(LocalGroup unit, CompletableFuture<Boolean> done) {
-        String name = unit.handle().name();
-        while (!done.isDone()) {
-            if (!unit.equals(parts.groups().get(name)) || !unit.handle().isLocal()) {
-                throw GroupLifetime.deleted(name, null);
-            }
-            pause("the snapshot of group '" + name + "' was not complete");
-        }
-        if (done.isCompletedExceptionally()) {
-            Throwable why = done.exceptionNow();
-            throw new BackupException(
-                    BackupException.Reason.FAILED, "the snapshot of group '" + name + "' failed: " + why, why);
-        }
-    }
-
-    private static void requireSavable(LocalGroup unit) {
-        String name = unit.handle().name();
-        if (unit.state().none()) {
-            throw refused(name, "this node is a witness and holds no state. Call another member");
-        }
-        String reason = unit.state().handler().unsavable();
-        if (reason != null) {
-            throw refused(name, reason + ". Make the state savable, or copy the data directory of a stopped node");
-        }
-        if (unit.state().isDiverged()) {
-            throw refused(name, "this replica differs from the majority. Call another member");
-        }
-    }
-
-    private static BackupException refused(String group, String why) {
-        return new BackupException(
-                BackupException.Reason.REFUSED, "group '" + group + "' cannot be snapshotted: " + why, null);
-    }
-
-    /** Opens the newest snapshot of a group. Returns false if the group was deleted. */
-    private boolean pin(LocalGroup unit) {
-        int id = unit.driver().id();
-        for (List<SnapshotMark> marks = parts.snapshots().marks(id);
-                !marks.isEmpty();
-                marks = parts.snapshots().marks(id)) {
-            EntryId last = marks.getFirst().last();
-            SnapshotReader reader =
-                    shielded(() -> parts.snapshots().read(id, last)).orElse(null);
-            if (reader != null) {
-                readers.put(
-                        new Backup.Part(
-                                unit.handle().name(),
-                                id,
-                                last.index(),
-                                last.term(),
-                                reader.content().bytes()),
-                        reader);
-                return true;
-            }
-            pause("the snapshot of group '" + unit.handle().name() + "' was being replaced");
-        }
-        return false;
-    }
-
-    private void copy(Backup.Part part, OutputStream out) throws IOException {
-        RemoteSnapshots.Borrowed snapshot = remoteParts.get(part);
-        if (snapshot != null) {
-            snapshot.copy(part, out);
-            return;
-        }
-        SnapshotReader reader = Objects.requireNonNull(readers.get(part));
-        for (long at = 0; at < part.bytes(); at += SnapshotStore.CHUNK_BYTES_MAX) {
-            requireRunning();
-            long offset = at;
-            out.write(shielded(() -> reader.piece(offset, SnapshotStore.CHUNK_BYTES_MAX)));
-        }
-        // A reader holds a chunk in memory.
-        close(reader);
-        readers.remove(part);
-    }
-
-    void release() {
-        borrowed.forEach(RemoteSnapshots.Borrowed::close);
-        borrowed.clear();
-        remoteParts.clear();
-        readers.values().forEach(this::close);
-        readers.clear();
-    }
-
-    private void close(SnapshotReader reader) {
-        shielded(() -> {
-            reader.close();
-            return true;
+            groups.add(group);
         });
+        return version;
     }
 
-    /** Uses the store on another thread: an interrupt of the caller would close a file channel that the node shares. */
-    private <T> T shielded(Supplier<T> access) {
-        Thread caller = Thread.currentThread();
-        CompletableFuture<T> result = CompletableFuture.supplyAsync(
-                access, task -> parts.environment().run("muster-backup", () -> {
-                    task.run();
-                    LockSupport.unpark(caller);
-                }));
-        boolean interrupted = false;
-        while (!result.isDone()) {
-            interrupted |= Thread.interrupted();
-            parts.environment().park(this, POLL_NANOS);
+    /** Opens each snapshot as soon as it is durable, because its group takes no other snapshot until then. */
+    private Map<Backup.Part, GroupSnapshot> awaitAll() {
+        Map<GroupSnapshot, Backup.Part> opened = new LinkedHashMap<>();
+        List<GroupSnapshot> waiting = new ArrayList<>(snapshots);
+        while (true) {
+            for (GroupSnapshot snapshot : waiting) {
+                Backup.Part part = snapshot.poll();
+                if (part != null) {
+                    opened.put(snapshot, part);
+                }
+            }
+            waiting.removeAll(opened.keySet());
+            if (waiting.isEmpty()) {
+                break;
+            }
+            call.pause("the snapshot of group '" + waiting.getFirst().name() + "' was not complete");
         }
-        if (interrupted) {
-            caller.interrupt();
-        }
-        if (result.isCompletedExceptionally()) {
-            Throwable why = result.exceptionNow();
-            throw new BackupException(
-                    BackupException.Reason.FAILED, "cannot read a snapshot: " + why + ". Try again", why);
-        }
-        return result.resultNow();
+        Map<Backup.Part, GroupSnapshot> saved = new LinkedHashMap<>();
+        // Borrowed snapshots come first, because their lenders release them when they are idle.
+        snapshots.stream()
+                .sorted(Comparator.comparing(snapshot -> snapshot instanceof LocalSnapshot))
+                .forEach(snapshot -> saved.put(Objects.requireNonNull(opened.get(snapshot)), snapshot));
+        return saved;
     }
 
-    private Duration remaining() {
-        return Duration.ofNanos(
-                Math.max(POLL_NANOS, deadline - parts.environment().nanoTime()));
-    }
-
-    private void pause(String reason) {
-        requireRunning();
-        if (deadline - parts.environment().nanoTime() <= 0) {
-            throw new BackupException(
-                    BackupException.Reason.FAILED,
-                    "after " + timeout.toMillis() + " ms " + reason + ": allow more time",
-                    null);
-        }
-        parts.environment().park(this, POLL_NANOS);
-    }
-
-    private void requireRunning() {
-        if (parts.health().failure() != null || parts.health().isStopping()) {
-            throw parts.health().refusal(null);
-        }
-        if (Thread.currentThread().isInterrupted()) {
-            throw new CallInterruptedException("a snapshot", null);
-        }
+    private void release() {
+        snapshots.forEach(GroupSnapshot::close);
+        snapshots.clear();
     }
 }

@@ -273,7 +273,7 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Writes a backup of all groups. If this node runs shards, it does so through {@link Sharding#backup}.
+     * Writes a backup of all groups, as {@link io.muster.Administration#backup(OutputStream, Duration)} does.
      *
      * @param out receives the backup, and is not closed
      * @param timeout how long the snapshots may take
@@ -281,9 +281,7 @@ public final class Services implements AutoCloseable {
      * @throws io.muster.MusterException if the backup fails
      */
     public Backup backup(OutputStream out, Duration timeout) {
-        return runsShards()
-                ? sharding().backup(out, timeout)
-                : node().administration().backup(out, timeout);
+        return node().administration().backup(out, timeout);
     }
 
     /**

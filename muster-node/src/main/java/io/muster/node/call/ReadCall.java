@@ -9,6 +9,8 @@ public final class ReadCall extends Request {
     public enum Need {
         /** A round of the quorum that begins after it came, and all that was committed then is applied here. */
         QUORUM,
+        /** The same round without the wait for this node's state. It sets {@link #commitIndex}. */
+        COMMIT_INDEX,
         /** The same by the word of a leader that has a lease. */
         LEADER,
         /**
@@ -29,6 +31,9 @@ public final class ReadCall extends Request {
     public final long deadline;
     /** Why the last round failed. Loop only. */
     public @Nullable MusterException refusal;
+
+    /** The answer to {@link Need#COMMIT_INDEX}. */
+    public volatile long commitIndex;
 
     public ReadCall(int group, Need need, long index, CallFuture<Boolean> mayRun, long deadline) {
         super(group);

@@ -1,5 +1,6 @@
 package io.muster.node.loop;
 
+import io.muster.node.state.Capture;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
@@ -199,11 +200,19 @@ public final class GroupDriver {
         }
     }
 
-    /** Requests a durable snapshot that includes an applied index. A deleted group takes none. */
-    public void takeSnapshot(long index, CompletableFuture<Boolean> done) {
-        if (!groupContext.lifetime().over() && placement.holds()) {
-            outlets.applier(id()).offer(new ApplyTask.Snapshot(id(), groupContext.state(), index, done));
+    /** Passes a capture to the applier, or fails it if this node holds no replica. */
+    public void capture(Capture capture) {
+        if (groupContext.lifetime().over() || !placement.holds()) {
+            capture.miss();
+        } else {
+            outlets.applier(id()).offer(new ApplyTask.Snapshot(id(), groupContext.state(), capture));
         }
+    }
+
+    /** Appends no write before a time of the monotonic clock. */
+    public void pauseWritesUntil(long nanos) {
+        begin();
+        proposals.pauseUntil(nanos);
     }
 
     public PublishedStatus snapshot() {
@@ -397,6 +406,7 @@ public final class GroupDriver {
     void finish() {
         boolean more = true;
         while (more) {
+            proposals.updatePause(now, leadership.leads());
             calls.turn(now);
             proposals.flush(replica.isSyncing(), outlets.tick());
             reads.turn(now);

@@ -110,6 +110,7 @@ final class PendingReads {
             if (asking.isEmpty() || id < firstId || id > lastId) {
                 return;
             }
+            asking.removeIf(call -> answerAtOnce(call, index));
             Confirmed next = new Confirmed(index, askedAt, asking);
             asking = new ArrayList<>();
             if (index <= applied) {
@@ -144,7 +145,7 @@ final class PendingReads {
      */
     void arrive(ReadCall call, long applied, long committed) {
         switch (call.need) {
-            case QUORUM -> quorum.fresh.add(call);
+            case QUORUM, COMMIT_INDEX -> quorum.fresh.add(call);
             case LEADER -> leader.fresh.add(call);
             case SEEN -> {
                 if (call.index <= committed) {
@@ -155,6 +156,15 @@ final class PendingReads {
             }
             case INDEX -> await(call, applied);
         }
+    }
+
+    private static boolean answerAtOnce(ReadCall call, long index) {
+        if (call.need != ReadCall.Need.COMMIT_INDEX) {
+            return false;
+        }
+        call.commitIndex = index;
+        call.mayRun.settle(true);
+        return true;
     }
 
     private void await(ReadCall call, long applied) {

@@ -52,6 +52,7 @@ public final class Applier implements Duty {
     private final SnapshotStore store;
     private final SnapshotScheduler snapshots;
     private final DivergenceChecks checks;
+    private final Captures captures;
     private final ApplyProgress applyProgress;
     private final Consumer<ApplyTask> onTask = this::carryOut;
     private boolean begun;
@@ -76,6 +77,7 @@ public final class Applier implements Duty {
             ApplyProgress applyProgress) {
         this.store = store;
         this.snapshots = snapshots;
+        this.captures = new Captures(snapshots, store);
         this.checks = new DivergenceChecks(snapshots);
         this.applyProgress = applyProgress;
         this.loop = loop;
@@ -105,6 +107,7 @@ public final class Applier implements Duty {
         now = nowNanos;
         tasks.drain(onTask);
         checks.maybeTick(nowNanos);
+        captures.advanceAll(nowNanos);
         snapshotWaits = snapshots.look(nowNanos);
         return 0;
     }
@@ -112,21 +115,31 @@ public final class Applier implements Duty {
     private void carryOut(ApplyTask task) {
         checks.accept(task);
         switch (task) {
-            case ApplyTask.Entries entries -> {
-                if (apply(entries)) {
-                    snapshots.applied(entries, now);
-                }
-            }
+            case ApplyTask.Entries entries -> applyAndCapture(entries);
             case ApplyTask.FromPeer message -> {
                 // Delivered above.
             }
-            case ApplyTask.Snapshot request -> snapshots.request(request);
+            case ApplyTask.Snapshot request -> captures.add(request, now);
             case ApplyTask.Restore restore -> restore(restore);
             case ApplyTask.Forget gone -> {
                 if (gone.emptied != null) {
                     gone.state.empty();
                 }
+                captures.forget(gone.group);
                 snapshots.forget(gone.group, gone.emptied == null ? () -> {} : gone.emptied);
+            }
+        }
+    }
+
+    /** Splits the entries at each index that is to be captured. */
+    private void applyAndCapture(ApplyTask.Entries task) {
+        int size = task.entries.size();
+        for (int from = 0, to; from < size; from = to) {
+            long first = task.entries.get(from).index();
+            to = from + 1 + (int) Math.min(size - from - 1L, captures.advance(task.group, first, now) - first);
+            ApplyTask.Entries part = to - from == size ? task : task.slice(from, to);
+            if (apply(part)) {
+                snapshots.applied(part, now);
             }
         }
     }
@@ -233,6 +246,6 @@ public final class Applier implements Duty {
     public void idle(long nowNanos) {
         long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
         long usual = snapshotWaits ? COURIER_NANOS : Math.min(longest, snapshots.intervalNanos());
-        bell.park(tasks, snapshots.hasRequests() ? REQUEST_NANOS : usual);
+        bell.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import java.util.Arrays;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Waiter;
 import io.muster.raft.Entry;
@@ -30,20 +31,19 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
             this.entries = entries;
             this.waiters = waiters;
         }
+
+        Entries slice(int from, int to) {
+            return new Entries(group, state, entries.subList(from, to), Arrays.copyOfRange(waiters, from, to));
+        }
     }
 
-    /** A request for a durable snapshot that includes an index. The caller cancels the future when it stops waiting. */
+    /** A request for a durable snapshot. */
     public static final class Snapshot extends ApplyTask {
-        final long index;
-        final CompletableFuture<Boolean> done;
+        final Capture capture;
 
-        /** Whether the applier has started a snapshot for this request. */
-        boolean started;
-
-        public Snapshot(int group, GroupStateMachine state, long index, CompletableFuture<Boolean> done) {
+        public Snapshot(int group, GroupStateMachine state, Capture capture) {
             super(group, state);
-            this.index = index;
-            this.done = done;
+            this.capture = capture;
         }
     }
 

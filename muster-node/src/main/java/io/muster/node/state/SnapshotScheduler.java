@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import java.util.Objects;
 import io.muster.MusterConfig;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Mailbox;
@@ -54,6 +55,7 @@ public final class SnapshotScheduler {
         private long bytes;
         private long since;
         private boolean forced;
+        private boolean reserved;
         /** What the log of all groups had written then. */
         private long logged;
 
@@ -97,8 +99,8 @@ public final class SnapshotScheduler {
     /** Groups that are no more, and that the courier has not heard of. */
     private final ArrayDeque<Gone> gone = new ArrayDeque<>();
 
-    /** At most one per group and waiting caller. */
-    private final List<ApplyTask.Snapshot> requests = new ArrayList<>();
+    /** Captured states for which the snapshot thread had no room; at most one for each group. */
+    private final ArrayDeque<SnapshotTask> unsent = new ArrayDeque<>();
 
     /**
      * For one applier.
@@ -143,7 +145,7 @@ public final class SnapshotScheduler {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
         due.bytes += Entry.bytes(task.entries);
-        if (!due.occupies(now) && large(due) && room() > 0) {
+        if (!due.reserved && !due.occupies(now) && large(due) && room() > 0) {
             takeTimed(task.group, due, now);
         }
     }
@@ -173,7 +175,6 @@ public final class SnapshotScheduler {
 
     /** A group is no more: its snapshots go, once the courier is through with what he has of them. */
     void forget(int group, Runnable then) {
-        requests.removeIf(request -> request.group == group);
         groups.remove(group);
         gone.addLast(new Gone(group, then));
     }
@@ -184,12 +185,12 @@ public final class SnapshotScheduler {
      * @return whether a snapshot is due that has to wait until the courier is done with the last one
      */
     boolean look(long now) {
-        while (!gone.isEmpty()
+        while (!unsent.isEmpty() && snapshotWorker.offer(unsent.getFirst())) {
+            unsent.removeFirst();
+        }
+        while (unsent.isEmpty() && !gone.isEmpty()
                 && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst().group, gone.getFirst().then))) {
             gone.removeFirst();
-        }
-        if (hasRequests()) {
-            requests.removeIf(request -> serve(request, now));
         }
         boolean waits = false;
         int room = room();
@@ -203,7 +204,7 @@ public final class SnapshotScheduler {
             boolean large = large(due);
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
-            if (due.occupies(now)) {
+            if (due.reserved || due.occupies(now)) {
                 waits |= large;
                 continue;
             }
@@ -224,33 +225,39 @@ public final class SnapshotScheduler {
         return waits;
     }
 
-    void request(ApplyTask.Snapshot request) {
-        requests.add(request);
+    boolean hasUnsent() {
+        return !unsent.isEmpty();
     }
 
-    boolean hasRequests() {
-        return !requests.isEmpty();
+    /** Suspends or resumes the automatic snapshots of a group. */
+    void reserve(int group, GroupStateMachine state, boolean reserved, long now) {
+        of(group, state, now).reserved = reserved;
     }
 
-    /** Advances a request, and returns whether it is finished. */
-    private boolean serve(ApplyTask.Snapshot request, long now) {
-        Due due = of(request.group, request.state, now);
-        // Read before the marks: a snapshot that has ended is in the store, or has failed.
-        boolean underway = due.progress.underway;
-        List<SnapshotMark> marks = store.marks(request.group);
-        long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
-        if (newest >= request.index && !due.forced && (!underway || newest > request.index)) {
-            request.done.complete(true);
-        } else if (!underway && request.started) {
-            Exception failure = due.progress.failure;
-            request.done.completeExceptionally(
-                    failure == null ? new IllegalStateException("the snapshot thread is overloaded") : failure);
-        } else if (!underway && !request.done.isDone() && room() > 0) {
-            request.started = true;
-            due.progress.failure = null;
-            takeTimed(request.group, due, now);
-        }
-        return request.done.isDone();
+    /** Returns the progress of the latest snapshot of a reserved group. */
+    SnapshotProgress progress(int group) {
+        return reserved(group).progress;
+    }
+
+    /** Returns whether a repair has made the stored snapshot of a reserved group unreliable. */
+    boolean isForced(int group) {
+        return reserved(group).forced;
+    }
+
+    /** Starts a snapshot of a reserved group, however many other groups have one under way. */
+    void capture(int group, long now) {
+        Due due = reserved(group);
+        due.progress.failure = null;
+        takeTimed(group, due, now);
+    }
+
+    private Due reserved(int group) {
+        return Objects.requireNonNull(groups.get(group));
+    }
+
+    /** Returns false if the snapshot thread has no room for an automatic snapshot. */
+    private boolean send(SnapshotTask task, Due due) {
+        return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));
     }
 
     /** The commands of all groups of this applier wait meanwhile. */
@@ -274,7 +281,7 @@ public final class SnapshotScheduler {
             StateWriter frozen = due.state.freeze();
             if (frozen != null) {
                 // a courier with so much to do gets it the next time
-                if (!snapshotWorker.offer(new SnapshotTask.Save(group, mark, due.progress, frozen))) {
+                if (!send(new SnapshotTask.Save(group, mark, due.progress, frozen), due)) {
                     due.progress.end();
                 }
                 return;
@@ -284,7 +291,7 @@ public final class SnapshotScheduler {
             return;
         }
         SnapshotWriter writer = written(group, mark, due);
-        if (writer != null && !snapshotWorker.offer(new SnapshotTask.Finish(group, mark, due.progress, writer))) {
+        if (writer != null && !send(new SnapshotTask.Finish(group, mark, due.progress, writer), due)) {
             due.progress.end();
             SnapshotWorker.giveUp(writer);
         }

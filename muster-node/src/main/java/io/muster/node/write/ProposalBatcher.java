@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All proposals of one loop iteration become one append and one frame per follower. While the leader's disk syncs
  * the previous append, the batch stays open for up to one tick: its entries could not be applied any sooner.
+ *
+ * <p>A backup pauses the proposals for a few round trips. They wait here, within the limits on open calls.
  */
 @ConfinedTo("loop")
 public final class ProposalBatcher {
@@ -37,6 +39,12 @@ public final class ProposalBatcher {
     private List<Proposal> batch = new ArrayList<>();
     private int batchBytes;
     private long tokens;
+
+    private final ArrayDeque<List<Proposal>> closed = new ArrayDeque<>();
+    private long closedBytes;
+    private boolean pauseRequested;
+    private long pauseEnd;
+    private boolean paused;
 
     private long syncingSince;
     private volatile boolean collects;
@@ -81,9 +89,21 @@ public final class ProposalBatcher {
         return null;
     }
 
-    /** Size of the batch of this turn so far. */
+    /** Returns the size of the proposals that the replica has not received yet. */
     public long batched() {
-        return batchBytes;
+        return batchBytes + closedBytes;
+    }
+
+    /** Requests a pause, which replaces the previous one. A time in the past ends it. */
+    public void pauseUntil(long nanos) {
+        pauseRequested = true;
+        pauseEnd = nanos;
+    }
+
+    /** Starts or ends the requested pause. A former leader does not pause, so that its callers are redirected. */
+    public void updatePause(long now, boolean leads) {
+        pauseRequested &= pauseEnd - now > 0;
+        paused = pauseRequested && leads;
     }
 
     /** Gives the batch to the replica, unless the disk has been syncing only since this tick. */
@@ -110,10 +130,14 @@ public final class ProposalBatcher {
 
     private void flush() {
         if (!batch.isEmpty()) {
-            List<Proposal> full = batch;
-            batch = new ArrayList<>(full.size());
+            closed.addLast(batch);
+            closedBytes += batchBytes;
+            batch = new ArrayList<>(batch.size());
             batchBytes = 0;
-            replica.accept(new Input.Proposed(full));
+        }
+        while (!paused && !closed.isEmpty()) {
+            closedBytes = 0;
+            replica.accept(new Input.Proposed(closed.removeFirst()));
         }
     }
 

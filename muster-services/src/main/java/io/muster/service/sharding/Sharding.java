@@ -43,13 +43,11 @@ public interface Sharding {
     void setWeight(int weight);
 
     /**
-     * Writes a backup like {@link Administration#backup(OutputStream, Duration)}, but holds the messages between shards
-     * while the snapshots are taken. Without the hold, a restore can lose such a message.
+     * Writes a backup of all groups, as {@link Administration#backup(OutputStream, Duration)} does.
      *
      * @param out receives the backup, and is not closed
      * @param timeout how long the snapshots may take
      * @return the description of the backup
-     * @throws ServiceException if the snapshots outlast the hold, which ends after 10 seconds; nothing is written then
      * @throws MusterException if the backup fails
      */
     Backup backup(OutputStream out, Duration timeout);

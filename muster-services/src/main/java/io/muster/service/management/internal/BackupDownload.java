@@ -1,5 +1,6 @@
 package io.muster.service.management.internal;
 
+import java.util.Arrays;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.Host;
@@ -13,17 +14,37 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Streams one backup without a temporary file. The backup runs on its own thread and stops at its first byte, so that a
- * failure of the snapshots still becomes an HTTP status.
+ * Streams one backup without a temporary file.
+ *
+ * <p>The backup runs on its own thread and stops at its first byte, so that a failure of the snapshots still becomes an
+ * HTTP status. It hands its chunks to the thread of the response. A client that stops reading therefore blocks only that
+ * thread, and the backup can give up its slot and its snapshots.
  */
 final class BackupDownload extends OutputStream {
-    private static final Duration HANDOVER = Duration.ofSeconds(30);
-    private static final Duration TRANSFER = Duration.ofHours(6);
+    /** The longest time without progress. */
+    static final Duration STALL = Duration.ofMinutes(1);
+
+    /** The unit of progress, which a slow client must read within {@link #STALL}. */
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    /** A part of the backup. The last one has no bytes. */
+    private static final class Chunk {
+        final byte[] bytes;
+        final CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        final CompletableFuture<Chunk> next = new CompletableFuture<>();
+
+        Chunk(byte[] bytes) {
+            this.bytes = bytes;
+        }
+    }
 
     private final Host host;
-    private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
-    private final CompletableFuture<OutputStream> destination = new CompletableFuture<>();
-    private final CompletableFuture<Backup> ended = new CompletableFuture<>();
+
+    // Only the thread of the backup uses this field.
+    private CompletableFuture<Chunk> produced = new CompletableFuture<>();
+
+    // Only the threads of the request and then of the response use this field.
+    private CompletableFuture<Chunk> consumed = produced;
 
     private BackupDownload(Host host) {
         this.host = host;
@@ -36,7 +57,7 @@ final class BackupDownload extends OutputStream {
         }
         Thread thread = download.host.start("muster-backup", () -> download.run(services, timeout, busy));
         try {
-            download.await(download.begun, timeout.plus(HANDOVER));
+            download.await(download.consumed, timeout.plus(STALL));
         } catch (IOException e) {
             thread.interrupt();
             throw e.getCause() instanceof RuntimeException cause
@@ -44,29 +65,33 @@ final class BackupDownload extends OutputStream {
                     : new BackupException(
                             BackupException.Reason.FAILED, "the backup did not begin: " + e.getMessage(), e);
         }
-        return ApiResponse.of(200, "application/octet-stream", out -> {
-                    download.destination.complete(out);
-                    try {
-                        download.await(download.ended, TRANSFER);
-                    } finally {
-                        download.ended.cancel(false);
-                    }
-                })
+        return ApiResponse.of(200, "application/octet-stream", download::send)
                 .with("Content-Disposition", "attachment; filename=\"muster.backup\"");
     }
 
     private void run(Services services, Duration timeout, AtomicBoolean busy) {
         try {
-            Backup backup;
             try {
-                backup = services.backup(this, timeout);
+                services.backup(this, timeout);
             } finally {
                 busy.set(false);
             }
-            ended.complete(backup);
+            produced.complete(new Chunk(new byte[0]));
         } catch (RuntimeException | Error e) {
-            begun.completeExceptionally(e);
-            ended.completeExceptionally(e);
+            produced.completeExceptionally(e);
+        }
+    }
+
+    private void send(OutputStream out) throws IOException {
+        for (Chunk chunk = await(consumed, STALL); chunk.bytes.length > 0; chunk = await(consumed, STALL)) {
+            consumed = chunk.next;
+            try {
+                out.write(chunk.bytes);
+            } catch (IOException | RuntimeException e) {
+                chunk.sent.completeExceptionally(e);
+                throw e;
+            }
+            chunk.sent.complete(true);
         }
     }
 
@@ -90,10 +115,11 @@ final class BackupDownload extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        if (ended.isDone()) {
-            throw new IOException("the response has ended");
+        for (int at = offset, end = offset + length; at < end; at += CHUNK_BYTES) {
+            Chunk chunk = new Chunk(Arrays.copyOfRange(bytes, at, Math.min(end, at + CHUNK_BYTES)));
+            produced.complete(chunk);
+            produced = chunk.next;
+            await(chunk.sent, STALL);
         }
-        begun.complete(true);
-        await(destination, HANDOVER).write(bytes, offset, length);
     }
 }

@@ -17,13 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Implements {@link Sharding}. */
 final class ShardOperations implements Sharding {
-    private static final Duration HOLD = Duration.ofSeconds(10);
     private static final int WEIGHT_MAX = 1000;
 
     private final Shards shards;
     private final ShardBalancer balancer;
     private final PlacementPlanner planner;
-    private final AtomicLong holds = new AtomicLong();
 
     ShardOperations(Shards shards, ShardBalancer balancer, PlacementPlanner planner) {
         this.planner = planner;
@@ -66,75 +64,8 @@ final class ShardOperations implements Sharding {
         balancer.setWeight(weight);
     }
 
-    /** Holding the targets is enough: a source removes only what its target has received before the hold. */
     @Override
     public Backup backup(OutputStream out, Duration timeout) {
-        String id = shards.node().id() + "/" + shards.node().host().clock().millis() + "/" + holds.incrementAndGet();
-        AtomicBoolean released = new AtomicBoolean();
-        Runnable release = () -> {
-            if (released.compareAndSet(false, true) && !inAll(new ShardCommand.Release(id))) {
-                throw new ServiceException(
-                        "MUSTER-0853",
-                        ServiceException.Reason.UNAVAILABLE,
-                        "the snapshots took longer than the " + HOLD.toSeconds()
-                                + " s for which messages between shards"
-                                + " are held, so no backup was written: try again with less load");
-            }
-        };
-        try {
-            inAll(new ShardCommand.Hold(id, HOLD.toMillis()));
-            return shards.node().administration().backup(new Announcing(out, release), timeout);
-        } finally {
-            if (released.compareAndSet(false, true)) {
-                // A hold that is not released lapses.
-                submitToAll(new ShardCommand.Release(id));
-            }
-        }
-    }
-
-    private List<CompletableFuture<ShardReply>> submitToAll(ShardCommand command) {
-        return shards.layout().all().stream()
-                .map(id -> shards.submit(id, command, shards.options()))
-                .toList();
-    }
-
-    private boolean inAll(ShardCommand command) {
-        boolean done = true;
-        for (CompletableFuture<ShardReply> reply : submitToAll(command)) {
-            if (!Waits.doneUninterruptibly(
-                    shards.node().host(), reply, shards.options().timeout().plus(HOLD))) {
-                throw new CommandTimeoutException("a shard did not confirm the hold for a backup", null);
-            }
-            done &= Waits.result(reply) instanceof ShardReply.Done;
-        }
-        return done;
-    }
-
-    /** Runs an action before each write. A backup writes its first byte when all snapshots are complete. */
-    private static final class Announcing extends OutputStream {
-        private final OutputStream out;
-        private final Runnable before;
-
-        Announcing(OutputStream out, Runnable before) {
-            this.out = out;
-            this.before = before;
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            before.run();
-            out.write(value);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            before.run();
-            out.write(bytes, offset, length);
-        }
-
-        @Override
-        public void flush() throws IOException {
-            out.flush();
-        }
+        return shards.node().administration().backup(out, timeout);
     }
 }

@@ -1,0 +1,106 @@
+package io.muster.node;
+
+import io.muster.BackupException;
+import io.muster.CallInterruptedException;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.Request;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** The deadline of one call for snapshots, and the ways in which its thread waits. */
+final class BackupCall {
+    private static final long POLL_NANOS = 1_000_000;
+
+    /** Ends one attempt at a consistent cut. The message completes the phrase "after N ms". */
+    static final class RetryException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        RetryException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    private final NodeComponents parts;
+    private final Mailbox<Request> loop;
+    private final Duration timeout;
+    private final long deadline;
+
+    BackupCall(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
+        this.parts = parts;
+        this.loop = loop;
+        this.timeout = timeout;
+        this.deadline = now() + timeout.toNanos();
+    }
+
+    NodeComponents parts() {
+        return parts;
+    }
+
+    long now() {
+        return parts.environment().nanoTime();
+    }
+
+    Duration remaining() {
+        return Duration.ofNanos(Math.max(POLL_NANOS, deadline - now()));
+    }
+
+    /** Passes a request to the event loop, and waits while its queue is full. */
+    void offer(Request request) {
+        while (!loop.offer(request)) {
+            pause("this node was overloaded");
+        }
+    }
+
+    /** Waits briefly, or fails with the reason if the deadline has passed. */
+    void pause(String reason) {
+        if (deadline - now() <= 0) {
+            requireRunning();
+            throw new BackupException(
+                    BackupException.Reason.FAILED,
+                    "after " + timeout.toMillis() + " ms " + reason + ": allow more time",
+                    null);
+        }
+        pause();
+    }
+
+    /** Waits briefly, whatever the deadline. */
+    void pause() {
+        requireRunning();
+        parts.environment().park(this, POLL_NANOS);
+    }
+
+    void requireRunning() {
+        if (parts.health().failure() != null || parts.health().isStopping()) {
+            throw parts.health().refusal(null);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CallInterruptedException("a snapshot", null);
+        }
+    }
+
+    /** Uses the store on another thread: an interrupt of the caller would close a file channel that the node shares. */
+    <T> T shielded(Supplier<T> access) {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(
+                access, task -> parts.environment().run("muster-backup", () -> {
+                    task.run();
+                    LockSupport.unpark(caller);
+                }));
+        boolean interrupted = false;
+        while (!result.isDone()) {
+            interrupted |= Thread.interrupted();
+            parts.environment().park(this, POLL_NANOS);
+        }
+        if (interrupted) {
+            caller.interrupt();
+        }
+        if (result.isCompletedExceptionally()) {
+            Throwable why = result.exceptionNow();
+            throw new BackupException(
+                    BackupException.Reason.FAILED, "cannot read a snapshot: " + why + ". Try again", why);
+        }
+        return result.resultNow();
+    }
+}

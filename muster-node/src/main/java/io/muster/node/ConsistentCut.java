@@ -1,0 +1,93 @@
+package io.muster.node;
+
+import io.muster.node.state.Capture;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Finds the commit indexes that all groups had at one instant, and requests their snapshots at these indexes.
+ *
+ * <p>It reads the commit index of every group in rounds. If two consecutive rounds agree, every group had that index
+ * between them, because a commit index never decreases. The cut then holds every write that was acknowledged or
+ * observed before that instant, and none that was submitted after it.
+ *
+ * <p>The leaders pause new writes meanwhile, so that the rounds agree under load. Correctness does not depend on the
+ * pause: a leader that misses it only causes another attempt.
+ */
+final class ConsistentCut {
+    private final BackupCall call;
+    private final List<GroupSnapshot> groups;
+
+    ConsistentCut(BackupCall call, List<GroupSnapshot> groups) {
+        this.call = call;
+        this.groups = groups;
+    }
+
+    /**
+     * Requests the snapshots. Writes resume before they are written.
+     *
+     * @param pause how long writes may pause
+     * @param outdated receives the members that cannot pause
+     * @throws BackupCall.RetryException if the groups did not stand still in that time
+     */
+    void capture(RemoteSnapshots members, long attempt, Duration pause, Collection<String> outdated) {
+        // Everything that can take long comes before the pause.
+        await(forAll(GroupSnapshot::prepare), call.now() + call.remaining().toNanos());
+        if (groups.size() == 1) {
+            var unused = groups.getFirst().capture(Capture.CURRENT);
+            return;
+        }
+        long end = call.now() + pause.toNanos();
+        members.pause(attempt, pause, outdated);
+        try {
+            var indexes = stableIndexes(pause, end).iterator();
+            await(forAll(group -> group.capture(indexes.next())), end);
+        } finally {
+            members.pause(attempt, Duration.ZERO, outdated);
+        }
+    }
+
+    private List<Long> stableIndexes(Duration timeout, long end) {
+        List<Long> previous = commitIndexes(timeout, end);
+        while (true) {
+            List<Long> next = commitIndexes(timeout, end);
+            if (next.equals(previous)) {
+                return next;
+            }
+            if (end - call.now() <= 0) {
+                throw new BackupCall.RetryException("writes had not paused in all groups");
+            }
+            previous = next;
+        }
+    }
+
+    private List<Long> commitIndexes(Duration timeout, long end) {
+        List<CompletableFuture<Long>> answers = forAll(group -> group.commitIndex(timeout));
+        await(answers, end);
+        return answers.stream().map(CompletableFuture::resultNow).toList();
+    }
+
+    private <F extends CompletableFuture<?>> List<F> forAll(Function<GroupSnapshot, F> step) {
+        return groups.stream().map(step).toList();
+    }
+
+    private void await(List<? extends CompletableFuture<?>> answers, long end) {
+        for (int i = 0; i < answers.size(); i++) {
+            CompletableFuture<?> answer = answers.get(i);
+            String group = "group '" + groups.get(i).name() + "'";
+            while (!answer.isDone()) {
+                if (end - call.now() <= 0) {
+                    throw new BackupCall.RetryException(group + " had not answered in time");
+                }
+                call.pause();
+            }
+            if (answer.isCompletedExceptionally()) {
+                throw new BackupCall.RetryException(
+                        group + " was unavailable (" + answer.exceptionNow().getMessage() + ")");
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.muster.node;
+
+import io.muster.Backup;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The snapshot of one group in one attempt at a backup, on this node or another. The methods are used in order. */
+interface GroupSnapshot {
+    /** Returns the name of the group. */
+    String name();
+
+    /** Lets the replica catch up and finish any snapshot that is under way. */
+    CompletableFuture<?> prepare();
+
+    /** Asks the group's quorum for its commit index. The result was the commit index at a moment during the call. */
+    CompletableFuture<Long> commitIndex(Duration timeout);
+
+    /** Requests the snapshot at an index. Later writes do not disturb it once the future is complete. */
+    CompletableFuture<?> capture(long index);
+
+    /**
+     * Returns the snapshot if it is durable and open, otherwise null.
+     *
+     * @throws BackupCall.RetryException if the state at the index is no longer available
+     */
+    Backup.@Nullable Part poll();
+
+    /** Writes the content of the open snapshot. */
+    void copy(Backup.Part part, OutputStream out) throws IOException;
+
+    /** Releases the snapshot, at any stage. */
+    void close();
+}

@@ -1,0 +1,46 @@
+package io.muster.node;
+
+import io.muster.duty.Mailbox;
+import io.muster.node.call.Request;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The pauses that backups request of the leaders on this node. Thread-safe.
+ *
+ * <p>Each pause ends by itself, so a backup whose node fails cannot block writes. A pause that is lost or ends early
+ * only makes its backup try again.
+ */
+final class WritePauses {
+    static final Duration LONGEST = Duration.ofSeconds(2);
+
+    private final NodeComponents parts;
+    private final Mailbox<Request> loop;
+
+    // The end of the pause of each attempt. Only the event loop uses it.
+    private final Map<Long, Long> ends = new TreeMap<>();
+
+    WritePauses(NodeComponents parts, Mailbox<Request> loop) {
+        this.parts = parts;
+        this.loop = loop;
+    }
+
+    /** Pauses writes for an attempt, or ends its pause if the length is zero. */
+    void set(long attempt, Duration length) {
+        long end = parts.environment().nanoTime() + Math.min(length.toNanos(), LONGEST.toNanos());
+        loop.offer(new Request.Run(() -> apply(attempt, end)));
+    }
+
+    private void apply(long attempt, long end) {
+        long now = parts.environment().nanoTime();
+        ends.put(attempt, end);
+        ends.values().removeIf(each -> each - now <= 0);
+        long left = ends.values().stream()
+                .mapToLong(each -> each - now)
+                .max()
+                // The event loop reads its clock only once in an iteration.
+                .orElse(-LONGEST.toNanos());
+        parts.groups().values().forEach(group -> group.driver().pauseWritesUntil(now + left));
+    }
+}

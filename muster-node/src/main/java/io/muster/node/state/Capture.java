@@ -1,0 +1,56 @@
+package io.muster.node.state;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A caller's request for a durable snapshot of one group at an index that the caller chooses later. Thread-safe.
+ *
+ * <p>The group takes no automatic snapshot until the caller releases the capture. So none is under way when the state
+ * reaches the index, and none replaces the result before the caller has opened it.
+ */
+public final class Capture {
+    /** Selects the state that is current when the snapshot can start. */
+    public static final long CURRENT = -1;
+
+    static final long UNSET = 0;
+
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
+    private volatile long index = UNSET;
+    private volatile boolean released;
+
+    /** Returns a future that completes when no other snapshot is under way, or when the capture is missed. */
+    public CompletableFuture<Boolean> ready() {
+        return ready;
+    }
+
+    /** Returns a future that completes with true when the snapshot is durable, or with false if it is missed. */
+    public CompletableFuture<Boolean> stored() {
+        return stored;
+    }
+
+    /** Sets the index. The capture is missed if the state has already passed it. */
+    public void at(long committed) {
+        index = committed;
+    }
+
+    /** Returns the index, which the applier resolves if it was {@link #CURRENT}. */
+    public long index() {
+        return index;
+    }
+
+    /** Reports that the state at the index is not available on this node. */
+    public void miss() {
+        ready.complete(false);
+        stored.complete(false);
+    }
+
+    /** Lets the group take other snapshots again. */
+    public void release() {
+        released = true;
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+}

@@ -1,0 +1,141 @@
+package io.muster.node.state;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.snapshots.SnapshotProgress;
+import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The open {@link Capture}s of one applier. It starts the snapshot of each when the state is at its index. */
+@ConfinedTo("apply")
+final class Captures {
+    /** A capture that gets no index in this time is missed, because its caller may be on a node that has failed. */
+    static final Duration LAPSE = Duration.ofMinutes(1);
+
+    private static final class Open {
+        final ApplyTask.Snapshot task;
+        final Capture capture;
+        final long since;
+        boolean started;
+
+        Open(ApplyTask.Snapshot task, long since) {
+            this.task = task;
+            this.capture = task.capture;
+            this.since = since;
+        }
+    }
+
+    private final SnapshotScheduler scheduler;
+    private final SnapshotStore store;
+    private final Map<Integer, List<Open>> groups = new TreeMap<>();
+
+    Captures(SnapshotScheduler scheduler, SnapshotStore store) {
+        this.scheduler = scheduler;
+        this.store = store;
+    }
+
+    void add(ApplyTask.Snapshot task, long now) {
+        groups.computeIfAbsent(task.group, group -> new ArrayList<>()).add(new Open(task, now));
+        scheduler.reserve(task.group, task.state, true, now);
+    }
+
+    /** Fails the captures of a group that is deleted or has left this node. */
+    void forget(int group) {
+        groups.getOrDefault(group, List.of()).forEach(open -> open.capture.miss());
+        groups.remove(group);
+    }
+
+    boolean isEmpty() {
+        return groups.isEmpty();
+    }
+
+    void advanceAll(long now) {
+        if (!groups.isEmpty()) {
+            groups.values().removeIf(all -> advance(all, now));
+        }
+    }
+
+    /**
+     * Advances the captures of a group before more entries are applied.
+     *
+     * @return the lowest index to capture that is at least {@code next}, or {@link Long#MAX_VALUE}
+     */
+    long advance(int group, long next, long now) {
+        List<Open> all = groups.isEmpty() ? null : groups.get(group);
+        if (all == null) {
+            return Long.MAX_VALUE;
+        }
+        if (advance(all, now)) {
+            groups.remove(group);
+        }
+        return all.stream()
+                .mapToLong(open -> open.capture.index())
+                .filter(index -> index >= next)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns whether the last capture of the group has ended. */
+    private boolean advance(List<Open> all, long now) {
+        ApplyTask.Snapshot any = all.getFirst().task;
+        all.removeIf(open -> open.capture.isReleased());
+        for (Open open : List.copyOf(all)) {
+            if (open.started) {
+                complete(open);
+            } else if (!await(open, all.stream().anyMatch(other -> other.started), now)) {
+                open.capture.miss();
+                all.remove(open);
+            }
+        }
+        if (all.isEmpty()) {
+            scheduler.reserve(any.group, any.state, false, now);
+        }
+        return all.isEmpty();
+    }
+
+    private void complete(Open open) {
+        SnapshotProgress progress = scheduler.progress(open.task.group);
+        if (!progress.underway) {
+            Exception failure = progress.failure;
+            if (failure == null) {
+                open.capture.stored().complete(true);
+            } else {
+                open.capture.stored().completeExceptionally(failure);
+            }
+        }
+    }
+
+    /** Starts the snapshot if it is due. Returns false if the capture is missed. */
+    private boolean await(Open open, boolean otherStarted, long now) {
+        int group = open.task.group;
+        // Read before the marks: a snapshot that has ended is in the store, or has failed.
+        boolean busy = otherStarted || scheduler.progress(group).underway;
+        List<SnapshotMark> marks = store.marks(group);
+        long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
+        long applied = open.task.state.applied();
+        long index = open.capture.index();
+        if (!busy) {
+            open.capture.ready().complete(true);
+        }
+        if (index == Capture.UNSET) {
+            return now - open.since < LAPSE.toNanos();
+        }
+        if (index != Capture.CURRENT && Math.max(applied, newest) > index) {
+            return false;
+        }
+        if (!busy && applied >= Math.max(index, newest)) {
+            open.started = true;
+            open.capture.at(applied);
+            if (newest == applied && !scheduler.isForced(group)) {
+                open.capture.stored().complete(true);
+            } else {
+                scheduler.capture(group, now);
+            }
+        }
+        return true;
+    }
+}
