@@ -162,11 +162,11 @@ public interface Administration {
     }
 
     /**
-     * Writes a backup of all groups while writes continue. Any member except a witness can do this.
+     * Writes a backup of all groups as of one instant. Any member except a witness can do this.
      *
-     * <p>Each group is saved as of one index, which includes every write that was acknowledged before the call.
-     * Different groups may be saved at slightly different times. All snapshots are complete before the first byte is
-     * written.
+     * <p>The backup holds every write that was acknowledged before the call. With each write it also holds all writes,
+     * in any group, that were acknowledged or read before that write was submitted. New writes pause for a few round
+     * trips, but not while the snapshots are written or streamed. All snapshots are complete before the first byte.
      *
      * @param out the destination; flushed and not closed. Discard its content if this method throws
      * @param timeout the maximum time to wait for the snapshots; it does not limit the writing to {@code out}

@@ -113,8 +113,8 @@ public interface DataDirectory {
      * Checks a backup and places it in this directory, which must be missing or hold no data of a node. At its first
      * start, the node bootstraps a <em>new cluster</em> from it.
      *
-     * <p>Restore on one node only: the one with the lowest id in {@code muster.peers}. Start it first. The other nodes
-     * start with empty directories and join it.
+     * <p>Restore the same backup on all nodes, and start them in any order. Alternatively, restore it only on the node
+     * with the lowest id in {@code muster.peers} and start that node first; the others join it with empty directories.
      *
      * @param in what {@link Administration#backup} has written; read to its end and not closed
      * @return the description of the backup

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The part of {@link ConfigKeys} that configures the management API and scheduled backups. */
+/** The part of {@link ConfigKeys} that configures the management API, scheduled backups and restores. */
 final class ManagementKeys {
     private static final int TOKEN_CHARS_MIN = 32;
 
@@ -35,7 +35,12 @@ final class ManagementKeys {
                     "Maximum rate of changes through the management API of one node."),
             CRON,
             DIRECTORY,
-            number("muster.backup.keep", "7", "Number of backups that remain in the directory."));
+            number("muster.backup.keep", "7", "Number of backups that remain in the directory."),
+            text(
+                    "muster.restore.from",
+                    ConfigKeys.Type.PATH,
+                    "Backup file that a new cluster [restores](backup.md#restoring). Set it on all nodes."
+                            + " A node that has data ignores it."));
 
     private ManagementKeys() {}
 

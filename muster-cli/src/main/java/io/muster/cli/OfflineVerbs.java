@@ -97,7 +97,7 @@ class OfflineVerbs extends CommonOptions {
 
     @Command(
             name = "restore",
-            description = "Offline: places a backup in the empty data directory of one node of a new cluster.")
+            description = "Offline: places a backup in the empty data directory of a node of a new cluster.")
     void restore(@Parameters(paramLabel = "FILE") Path file, @Parameters(paramLabel = "DIRECTORY") Path directory)
             throws IOException {
         if (Files.isDirectory(file)) {
@@ -108,7 +108,7 @@ class OfflineVerbs extends CommonOptions {
             Backup backup =
                     output.during("restoring", () -> DataDirectory.at(directory).restore(in));
             output.result(
-                    backup, "restored " + backup + ". Start this node first, then the others with empty directories");
+                    backup, "restored " + backup + ". Restore it on the other nodes too, then start them in any order");
         }
     }
 

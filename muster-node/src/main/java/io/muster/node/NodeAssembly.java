@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.node.bootstrap.RestoreFormation;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
@@ -189,30 +190,27 @@ public final class NodeAssembly {
      */
     public RunningNode start() {
         Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
-        RestoredCluster restored = new RestoredCluster(config, namedVoters());
-        StagedBackup backup = StagedBackup.find(config, environment, kept);
-        if (backup != null) {
-            backup.unpack(restored.bootstrap(survey(), random), groups);
+        RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
+        ClusterId found = NodeStorage.cluster(config, environment, kept);
+        StagedBackup backup = StagedBackup.find(config, environment, kept, groups);
+        if (backup != null && !restored.restoreAtOnce(backup, found, this::survey, random)) {
+            BootstrapHandshake door = new BootstrapHandshake(config.membership().votes(), environment);
+            return waiting(door, peers -> new RestoreFormation(restored, backup, peers, door, network.discovery(peers), random));
         }
-        ClusterId cluster = NodeStorage.cluster(config, environment, kept);
-        boolean allNamed = !BootstrapHandshake.joins(config)
-                && !config.peers().discovered()
-                && config.peers().list().stream().allMatch(peer -> peer.id() != null);
-        if (!allNamed && !cluster.known()) {
+        ClusterId cluster = backup == null ? found : NodeStorage.cluster(config, environment, kept);
+        boolean allNamed = !BootstrapHandshake.joins(config) && InitialVoters.allNamed(config);
+        Collection<ClusterId> others = allNamed && !cluster.known() ? survey().values() : List.of();
+        if (!cluster.known() && (!allNamed || others.contains(ClusterId.UNKNOWN))) {
             requirePeerToJoin();
             BootstrapHandshake door = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
             return waiting(
                     door, transport -> new ClusterFormation(config, transport, door, network.discovery(transport)));
         }
-        NodeStorage.Origin origin =
-                NodeStorage.Origin.founding(namedVoters(), config.node().clusterName());
-        if (!cluster.known()) {
-            origin = survey().values().stream()
-                    .filter(restored::matches)
-                    .findFirst()
-                    .map(NodeStorage.Origin::joining)
-                    .orElse(origin);
-        }
+        NodeStorage.Origin origin = others.stream()
+                .filter(restored::matches)
+                .findFirst()
+                .map(NodeStorage.Origin::joining)
+                .orElse(NodeStorage.Origin.founding(restored.voters(), config.node().clusterName()));
         try {
             return form(origin, node -> {});
         } catch (StorageException damage) {
@@ -287,11 +285,12 @@ public final class NodeAssembly {
         NodeStorage storage =
                 NodeStorage.open(config, origin, ids.values(), GroupIds.placed(ids, config), environment, kept);
         try {
+            StagedBackup.discardUnused(config);
             new OrphanedGroups(storage, ids.values(), createsGroups())
                     .settle(config.storage().retired(), ids.keySet());
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
-            List<ClusterId> givenUp = new RestoredCluster(config, namedVoters())
+            List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
                     storage.cluster(), givenUp, peerAdmission, metadata.now().life());
@@ -321,18 +320,6 @@ public final class NodeAssembly {
             return Set.of();
         }
         return all;
-    }
-
-    private InitialVoters namedVoters() {
-        TreeSet<String> ids = new TreeSet<>();
-        ids.add(config.node().id());
-        for (MusterConfig.Peer peer : config.peers().list()) {
-            String id = peer.id();
-            if (id != null) {
-                ids.add(id);
-            }
-        }
-        return InitialVoters.of(ids);
     }
 
     private RunningNode wire(

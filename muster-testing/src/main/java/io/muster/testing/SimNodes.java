@@ -1,5 +1,7 @@
 package io.muster.testing;
 
+import java.nio.file.Path;
+import io.muster.testing.sim.SimRecovery;
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
@@ -43,6 +45,7 @@ public final class SimNodes implements AutoCloseable {
     private static final int NODES_MAX = 9;
 
     private final SimWorld world;
+    private final SimRecovery recovery;
     private final Map<String, String> properties;
     private final Function<String, Map<String, CommandHandler>> groups;
     private final Function<String, Map<String, String>> ofNode;
@@ -56,6 +59,7 @@ public final class SimNodes implements AutoCloseable {
         world = new SimWorld(Long.getLong("muster.sim.seed", builder.seed), options, (node, group) -> {
             throw new IllegalStateException("in this simulation, nodes are started only by SimNodes");
         });
+        recovery = new SimRecovery(world);
         properties = Map.copyOf(builder.properties);
         groups = builder.groups;
         ofNode = builder.ofNode;
@@ -115,29 +119,9 @@ public final class SimNodes implements AutoCloseable {
      * @return the id of the leader
      */
     public String leader(String group) {
-        runUntil("a leader of group " + group, PATIENCE, () -> !leaders(group).isEmpty());
-        return leaders(group).getFirst();
-    }
-
-    private List<String> leaders(String group) {
-        List<String> active = ids().stream()
-                .filter(id -> isRunning(id) && !machine(id).still())
-                .toList();
-        return active.stream()
-                .filter(id -> node(id).isLeader(group))
-                .filter(id -> active.stream()
-                                .filter(other -> follows(other, id, group))
-                                .count()
-                        > ids().size() / 2)
-                .toList();
-    }
-
-    private boolean follows(String follower, String leader, String group) {
-        int from = machine(follower).index();
-        int to = machine(leader).index();
-        return leader.equals(node(follower).glance(group).leaderId())
-                && !world.network().isCut(from, to)
-                && !world.network().isCut(to, from);
+        SimLeaders leaders = new SimLeaders(world, this::node);
+        runUntil("a leader of group " + group, PATIENCE, () -> !leaders.of(group).isEmpty());
+        return leaders.of(group).getFirst();
     }
 
     /**
@@ -173,6 +157,7 @@ public final class SimNodes implements AutoCloseable {
         stop(id);
         Map<String, String> keys = new TreeMap<>(properties);
         keys.putAll(ofNode.apply(id));
+        keys.putAll(recovery.keys());
         MusterNode node = PlainMachine.start(world, machine(id), founders, keys, groups.apply(id));
         started.put(id, node);
         onStart.accept(node);
@@ -189,6 +174,26 @@ public final class SimNodes implements AutoCloseable {
             throw new IllegalStateException(id + " is running: stop or crash it first");
         }
         machine(id).data().wipe();
+    }
+
+    /**
+     * Crashes and wipes all nodes, and sets {@code muster.restore.from} on them. {@link #restart} them in any order.
+     *
+     * @param backup a backup that was taken since the last recovery; it must stay while nodes are wiped
+     */
+    public void restore(Path backup) {
+        recovery.restore(backup);
+    }
+
+    /**
+     * Crashes all nodes, makes a new cluster of the data of one, and wipes the others. They join at their {@link
+     * #restart}.
+     *
+     * @param survivor such as {@code n1}
+     * @throws io.muster.MusterException if that node lacks a part of the state
+     */
+    public void forceNewCluster(String survivor) {
+        recovery.forceNewCluster(machine(survivor));
     }
 
     /**

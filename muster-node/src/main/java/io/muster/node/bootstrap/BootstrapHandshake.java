@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapHandshake implements HandshakePolicy {
     private final boolean founds;
     private volatile int known = 1;
+    private volatile List<String> labels = List.of();
     private final NodeEnvironment environment;
     private final RecentRejections rejections = new RecentRejections();
 
@@ -39,7 +40,20 @@ public final class BootstrapHandshake implements HandshakePolicy {
         HandshakeInfo.Wish wish = founds ? HandshakeInfo.Wish.NOTHING : HandshakeInfo.Wish.LEARNER;
         int voters = founds ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, List.of(), List.of(), Set.of(), false, 0);
+                0, 0, "", 1, wish, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), false, 0);
+    }
+
+    boolean founds() {
+        return founds;
+    }
+
+    /** Tells peers that this node holds a backup. */
+    void offer(RestoreOffer offer) {
+        labels = offer.labels();
+    }
+
+    boolean offers() {
+        return !labels.isEmpty();
     }
 
     /** So many founders are known by now, this node included. */

@@ -69,9 +69,10 @@ public final class ClusterFormation implements StartupPhase {
      * @param id its id
      * @param founds whether it counts among the founders
      * @param counts how many of them it knows, 0 if it does not say
+     * @param restores whether it holds a backup to restore
      * @param at when that was
      */
-    private record Answer(String id, boolean founds, int counts, long at) {}
+    private record Answer(String id, boolean founds, int counts, boolean restores, long at) {}
 
     /**
      * Knows what is configured.
@@ -83,13 +84,16 @@ public final class ClusterFormation implements StartupPhase {
     public ClusterFormation(
             MusterConfig config, Transport transport, BootstrapHandshake door, @Nullable Discovery discovery) {
         this.config = config;
-        this.joins = BootstrapHandshake.joins(config);
+        this.joins = !door.founds();
         this.transport = transport;
         this.door = door;
         this.discovery = discovery;
         Set<PeerAddress> bare = new LinkedHashSet<>();
+        // A restore needs the answers of named peers too. Only a restore brings a fully named list here.
+        boolean asksAll =
+                door.offers() || InitialVoters.allNamed(config);
         for (MusterConfig.Peer peer : config.peers().list()) {
-            if (peer.id() == null || joins) {
+            if (peer.id() == null || joins || (asksAll && !config.node().id().equals(peer.id()))) {
                 bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
             } else {
                 named.add(peer.id());
@@ -102,8 +106,8 @@ public final class ClusterFormation implements StartupPhase {
         this.listed = bare;
     }
 
-    @Override
-    public Optional<NodeStorage.Origin> turn(long time) {
+    /** Looks up the addresses and repeats the questions that are due. */
+    void ask(long time) {
         now = time;
         List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
         if (heard.values().removeIf(answer -> now - answer.at > LASTS_NANOS) || found != null) {
@@ -121,10 +125,20 @@ public final class ClusterFormation implements StartupPhase {
             transport.peers(new ArrayList<>(listed));
         }
         door.counts(initialVoters().size());
+    }
+
+    /** Returns the cluster of a peer, if any has one. */
+    ClusterId cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Optional<NodeStorage.Origin> turn(long time) {
+        ask(time);
         if (joins) {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
-        if (complete()) {
+        if (complete() && restoring().isEmpty()) {
             NodeStorage.Origin initialVoters = NodeStorage.Origin.founding(
                     InitialVoters.of(initialVoters()), config.node().clusterName());
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
@@ -137,7 +151,12 @@ public final class ClusterFormation implements StartupPhase {
                 : Optional.empty();
     }
 
-    private boolean complete() {
+    private List<String> restoring() {
+        return heard.values().stream().filter(Answer::restores).map(Answer::id).sorted().toList();
+    }
+
+    /** Returns whether all nodes that may form the cluster have answered. */
+    boolean complete() {
         int count = initialVoters().size();
         boolean all = silent().isEmpty();
         return config.peers().discovered()
@@ -183,6 +202,9 @@ public final class ClusterFormation implements StartupPhase {
         if (joins) {
             return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
         }
+        if (!door.offers() && !restoring().isEmpty()) {
+            return "waiting for " + restoring() + " to restore a backup" + (open.isEmpty() ? "" : "; " + open);
+        }
         if (!config.peers().discovered()) {
             return open + " to form a cluster; known are " + initialVoters() + refused;
         }
@@ -211,7 +233,7 @@ public final class ClusterFormation implements StartupPhase {
         if (listed.contains(address)) {
             boolean founds = !who.passport().wish().joins();
             int counts = founds && !who.cluster().known() ? who.passport().voters() : 0;
-            Answer before = heard.put(address, new Answer(who.nodeId(), founds, counts, now));
+            Answer before = heard.put(address, new Answer(who.nodeId(), founds, counts, RestoreOffer.of(who) != null, now));
             changedAt = before == null ? now : changedAt;
         }
         if (who.cluster().known()) {

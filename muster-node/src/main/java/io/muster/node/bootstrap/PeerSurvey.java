@@ -29,7 +29,7 @@ public final class PeerSurvey implements Transport.Receiver {
      * Waits until each peer has answered or its connection has failed, at most for the handshake timeout.
      *
      * @param transports opens a transport on a free port. Each peer gets its own, whose counters show a failed dial
-     * @return the cluster of each peer that has one, by node id
+     * @return the cluster of each peer that has one, by node id; an unknown one if the peer waits to restore a backup
      */
     public static Map<String, ClusterId> run(
             MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {
@@ -66,7 +66,7 @@ public final class PeerSurvey implements Transport.Receiver {
 
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
-        if (who.cluster().known()) {
+        if (who.cluster().known() || RestoreOffer.of(who) != null) {
             clusters.put(who.nodeId(), who.cluster());
         }
     }

@@ -1,5 +1,11 @@
 package io.muster.node.bootstrap;
 
+import java.util.function.Supplier;
+import java.util.HexFormat;
+import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
+import io.muster.node.storage.StagedBackup;
+import io.muster.node.env.NodeLogger;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
 import io.muster.node.storage.InitialVoters;
@@ -12,13 +18,15 @@ import java.util.stream.Stream;
 /**
  * The rules by which the nodes of one peer list agree on a cluster that is restored from a backup.
  *
- * <p>Its id shares the high half with the id that the same peers compute for an empty cluster, and has a random low
- * half. An empty node therefore recognizes it in a handshake and joins it. Its members reject the empty cluster as
+ * <p>Its id shares the high half with the id that the same peers compute for an empty cluster, and its low
+ * half has 32 bits of the backup's checksum and 32 random bits. An empty node therefore recognizes it in a handshake and joins it. Its members reject the empty cluster as
  * abandoned, which makes that cluster's nodes unready.
  *
  * @param voters the ids in {@code muster.peers}, and this node's
  */
 public record RestoredCluster(MusterConfig config, InitialVoters voters) {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
     private ClusterId empty() {
         return voters.clusterId(config.node().clusterName());
     }
@@ -34,34 +42,99 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     }
 
     /**
-     * Returns the id of the cluster that this node bootstraps from its backup.
+     * Restores the backup if this node need not wait for its peers.
      *
-     * @param running the clusters that peers belong to, by node id
-     * @throws BackupException if that could make a second cluster
+     * @param own the cluster in the data directory, if any
+     * @param survey asks the peers for their clusters, by node id
+     * @return false if a {@link RestoreFormation} must decide
+     * @throws BackupException if a restore could make a second cluster
      */
-    public ClusterId bootstrap(Map<String, ClusterId> running, RandomGenerator random) {
-        String self = config.node().id();
-        String first = voters.ids().values().iterator().next();
-        if (!config.membership().votes() || config.membership().witness()) {
-            throw refused("'" + self + "' is no voter with state (muster.role): restore on a voter");
+    public boolean restoreAtOnce(
+            StagedBackup backup, ClusterId own, Supplier<Map<String, ClusterId>> survey, RandomGenerator random) {
+        if (own.known() && !backup.isInterrupted()) {
+            // A crash between joining and deleting the file leaves both.
+            if (!isFrom(backup, own)) {
+                throw refused(
+                        backup,
+                        "the directory also holds the data of a node. Delete the file to keep the data, or restore"
+                                + " into an empty directory");
+            }
+            return true;
         }
-        if (!first.equals(self)) {
-            throw refused("only '" + first
-                    + "', the lowest id in muster.peers, may bootstrap from it: restore there,"
-                    + " and empty the data directory of '"
-                    + self + "'");
+        if (own.known() && backup.isConfigured() && !isFrom(backup, own)) {
+            throw refused(backup, "the directory holds a part of another backup. Empty it");
         }
-        if (!running.isEmpty()) {
-            throw refused(running.keySet() + " already run a cluster. To replace it, stop them, empty their data"
-                    + " directories and start this node first. To keep it, empty this node's data directory");
+        boolean first = allNamed() && voters.ids().values().iterator().next().equals(config.node().id());
+        boolean restores = backup.isInterrupted()
+                || (allNamed() && voters.ids().size() == 1)
+                || (first && mayRestore() && !backup.isConfigured());
+        if (restores || !backup.isConfigured()) {
+            List<String> running = survey.get().entrySet().stream()
+                    .filter(peer -> peer.getValue().known() && (restores || !isFrom(backup, peer.getValue())))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (!running.isEmpty()) {
+                throw secondCluster(backup, running.toString());
+            }
         }
-        return new ClusterId(empty().high(), random.nextLong() | 1);
+        if (restores) {
+            if (!mayRestore()) {
+                throw refused(backup, "this node is no voter with state (muster.role): restore on a voter");
+            }
+            backup.unpack(newCluster(backup, random), () -> {});
+        }
+        return restores;
     }
 
-    private BackupException refused(String why) {
+    boolean allNamed() {
+        return InitialVoters.allNamed(config);
+    }
+
+    boolean mayRestore() {
+        return config.membership().votes() && !config.membership().witness();
+    }
+
+    ClusterId newCluster(StagedBackup backup, RandomGenerator random) {
+        long unique = Integer.toUnsignedLong(random.nextInt() | 1);
+        return new ClusterId(empty().high(), ((long) fingerprint(backup) << Integer.SIZE) | unique);
+    }
+
+    private static int fingerprint(StagedBackup backup) {
+        return HexFormat.fromHexDigits(backup.description().sha256(), 0, 8);
+    }
+
+    private static boolean isFrom(StagedBackup backup, ClusterId cluster) {
+        return (int) (cluster.low() >>> Integer.SIZE) == fingerprint(backup);
+    }
+
+    /**
+     * Checks that this node may join a running cluster instead of restoring. A configured backup may have been
+     * forgotten long ago, so it never prevents that.
+     */
+    void checkJoin(StagedBackup backup, ClusterId running) {
+        if (isFrom(backup, running)) {
+            LOG.log(Level.INFO, () -> "node " + config.node().id() + " joins the cluster that was restored from the " + backup.description());
+        } else if (backup.isConfigured()) {
+            LOG.log(
+                    Level.WARNING,
+                    () -> "MUSTER-0754 muster.restore.from: " + backup.file() + " is not restored, because the peers run"
+                            + " a cluster that did not begin with this backup. This node joins it. To restore, stop all"
+                            + " nodes and empty their data directories; otherwise remove the key");
+        } else {
+            throw secondCluster(backup, "the peers");
+        }
+    }
+
+    private static BackupException secondCluster(StagedBackup backup, String peers) {
+        return refused(
+                backup,
+                peers + " already run a cluster, which may come from another backup. To replace it, stop them, empty"
+                        + " their data directories and restore this backup there too. To keep it, empty this node's"
+                        + " data directory");
+    }
+
+    private static BackupException refused(StagedBackup backup, String why) {
         return new BackupException(
-                BackupException.Reason.REFUSED,
-                "the backup in " + config.storage().dataDirectory() + " is not restored: " + why,
-                null);
+                BackupException.Reason.REFUSED, "the backup " + backup.file() + " is not restored: " + why, null);
     }
 }

@@ -5,7 +5,7 @@ import io.muster.transport.Transport;
 import java.util.Optional;
 
 /** What a node waits for before it can open its log. Not thread-safe. */
-public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, AutoRepair {
+public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, RestoreFormation, AutoRepair {
     /**
      * Looks at what has been answered, and asks whoever is to be asked.
      *

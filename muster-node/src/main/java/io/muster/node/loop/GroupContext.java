@@ -1,5 +1,11 @@
 package io.muster.node.loop;
 
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import io.muster.raft.Membership;
+import io.muster.node.write.SessionOpener;
+import io.muster.node.write.BulkCompatibility;
+import io.muster.node.write.CommandCompatibility;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.env.EventHub;
@@ -37,4 +43,13 @@ public record GroupContext(
         NodeEnvironment environment,
         long seed,
         GroupLifetime lifetime,
-        int spreadTicks) {}
+        int spreadTicks) {
+    /** Returns the check whether all members can apply a command. */
+    CommandCompatibility compatibility(Supplier<Membership> members) {
+        return new CommandCompatibility(node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));
+    }
+
+    SessionOpener sessionOpener(LongSupplier knownCommit) {
+        return new SessionOpener(id, sessions, node.config().sessions().timeout(), knownCommit, environment);
+    }
+}

@@ -103,19 +103,8 @@ public final class GroupDriver {
             // The leaders of shards are spread by weight.
             coordinator.ignorePriority();
         }
-        SessionOpener keeper = new SessionOpener(
-                groupContext.id(),
-                groupContext.sessions(),
-                groupContext.node().config().sessions().timeout(),
-                this::knownCommit,
-                groupContext.environment());
-        CommandCompatibility versions = new CommandCompatibility(
-                groupContext.node(),
-                groupContext.state().handler(),
-                new BulkCompatibility(
-                        groupContext.node(),
-                        () -> snapshot().status().membership(),
-                        groupContext.state()::hasAppliedBulk));
+        SessionOpener keeper = groupContext.sessionOpener(this::knownCommit);
+        CommandCompatibility versions = groupContext.compatibility(() -> snapshot().status().membership());
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),

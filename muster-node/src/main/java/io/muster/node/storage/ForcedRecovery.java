@@ -70,7 +70,7 @@ public final class ForcedRecovery {
      * @param device the files of a locked directory in which nothing is damaged
      * @param known its identity
      */
-    ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment environment) {
+    public ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment environment) {
         this.device = device;
         this.known = known;
         this.random = environment.random();
@@ -112,7 +112,7 @@ public final class ForcedRecovery {
      * @param storage may bring log and snapshots
      * @param directory where they may lie
      */
-    NewCluster goOn(Storage storage, Path directory) {
+    public NewCluster goOn(Storage storage, Path directory) {
         LogOwner owner = known.owner();
         UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
         IdentityFile identity =

@@ -1,5 +1,7 @@
 package io.muster.node.storage;
 
+import java.util.stream.Stream;
+import io.muster.MusterConfig;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -50,6 +52,17 @@ public record InitialVoters(Map<Long, String> ids) {
             }
         }
         return new InitialVoters(ids);
+    }
+
+    /** Returns this node and the peers whose ids are configured. */
+    public static InitialVoters named(MusterConfig config) {
+        Stream<String> peers = config.peers().list().stream().flatMap(peer -> Stream.ofNullable(peer.id()));
+        return of(Stream.concat(peers, Stream.of(config.node().id())).toList());
+    }
+
+    /** Returns whether the configuration gives the id of every peer. */
+    public static boolean allNamed(MusterConfig config) {
+        return !config.peers().discovered() && config.peers().list().stream().allMatch(peer -> peer.id() != null);
     }
 
     /** The voters of a group that exists already. */

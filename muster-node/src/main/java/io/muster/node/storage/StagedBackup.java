@@ -1,5 +1,7 @@
 package io.muster.node.storage;
 
+import java.util.stream.Stream;
+import io.muster.ConfigKeys;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
@@ -49,32 +51,52 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verified backup that waits in an empty data directory for the node's first start.
+ * A verified backup for the first start of a node: a file in its empty data directory, or {@code muster.restore.from}.
  *
  * <p>Only that start knows the node id, the peers and the storage. It unpacks the backup into a new cluster with this
- * node as the only voter. The file is renamed before the first write and deleted after the last, and every step
+ * node as the only voter. A file marks the directory from before the first write until after the last, and every step
  * between can be repeated, so the next start completes an interrupted one.
  */
 public final class StagedBackup {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String KEY = "muster.restore.from";
     private static final String STAGED = "restore.backup";
+
+    /** The name of the staged file while it is unpacked. */
     private static final String UNPACKING = "restore.unpacking";
+
+    /** An empty file that exists while a configured backup is unpacked. */
+    private static final String INCOMPLETE = "restore.incomplete";
 
     private final MusterConfig config;
     private final Path directory;
     private final NodeEnvironment environment;
     private final Storage storage;
+    private final Collection<Integer> groups;
+    private final Source source;
+    private final Backup backup;
 
-    private StagedBackup(MusterConfig config, Path directory, NodeEnvironment environment, Storage storage) {
+    private record Source(Path file, boolean configured, boolean interrupted) {}
+
+    private StagedBackup(
+            MusterConfig config,
+            Path directory,
+            NodeEnvironment environment,
+            Storage storage,
+            Collection<Integer> groups,
+            Source source) {
         this.config = config;
         this.directory = directory;
         this.environment = environment;
         this.storage = storage;
+        this.groups = groups;
+        this.source = source;
+        this.backup = verify(source, groups);
     }
 
     /** Copies a backup into a directory while verifying it. A failure removes whatever was created. */
     static Backup stage(Path directory, InputStream in) {
-        for (String name : List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING)) {
+        for (String name : List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING, INCOMPLETE)) {
             if (Files.exists(directory.resolve(name))) {
                 throw refused(directory + " is not empty, it contains " + name
                         + ": stop the node and move its data away, or name another directory");
@@ -110,26 +132,102 @@ public final class StagedBackup {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0750 the failed restore leaves " + path + " behind", e);
+            LOG.log(Level.WARNING, "MUSTER-0750 the restore leaves " + path + " behind", e);
         }
     }
 
-    /** Returns the backup in the node's data directory, or null if there is none. */
-    public static @Nullable StagedBackup find(MusterConfig config, NodeEnvironment environment, Storage storage) {
+    /**
+     * Returns the backup that this start must consider, or null if there is none.
+     *
+     * @param groups the ids of the application's static groups
+     * @throws BackupException if the backup is missing, damaged, or of another application
+     */
+    public static @Nullable StagedBackup find(
+            MusterConfig config, NodeEnvironment environment, Storage storage, Collection<Integer> groups) {
         Path directory = config.storage().dataDirectory();
-        return directory != null
-                        && (Files.exists(directory.resolve(STAGED)) || Files.exists(directory.resolve(UNPACKING)))
-                ? new StagedBackup(config, directory, environment, storage)
-                : null;
+        Path configured = config.text(ConfigKeys.named(KEY)).map(Path::of).orElse(null);
+        if (directory == null) {
+            if (configured != null) {
+                throw refused(KEY + " needs a directory in muster.data.dir: set one, or remove the key");
+            }
+            return null;
+        }
+        Source source = source(directory, configured, environment.device(directory), storage);
+        return source == null ? null : new StagedBackup(config, directory, environment, storage, groups, source);
+    }
+
+    private static @Nullable Source source(Path directory, @Nullable Path configured, LogDevice disk, Storage storage) {
+        if (disk.exists(STAGED)) {
+            return new Source(directory.resolve(STAGED), false, false);
+        }
+        if (disk.exists(UNPACKING)) {
+            return new Source(directory.resolve(UNPACKING), false, true);
+        }
+        boolean interrupted = disk.exists(INCOMPLETE);
+        if (configured == null) {
+            if (interrupted) {
+                throw refused(directory + " holds an interrupted restore: set " + KEY + " again, or empty it");
+            }
+            return null;
+        }
+        boolean hasData = Stream.of(IdentityFile.NAME, "log", "snap").anyMatch(storage.files(disk)::exists);
+        return hasData && !interrupted ? null : new Source(configured, true, interrupted);
+    }
+
+    private static Backup verify(Source source, Collection<Integer> groups) {
+        String where = (source.configured ? KEY + ": " : "") + source.file;
+        Backup backup;
+        try (InputStream in = Files.newInputStream(source.file)) {
+            backup = BackupFormat.verify(in, OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new BackupException(
+                    BackupException.Reason.FAILED,
+                    where + " cannot be read (" + e + "), and this node has no data. Provide the backup"
+                            + (source.configured ? ", or remove the key to start without it" : ""),
+                    e);
+        } catch (BackupException e) {
+            throw new BackupException(e.reason(), where + ": " + String.valueOf(e.getMessage()).replace(e.code() + " ", ""), e);
+        }
+        if (backup.groups().stream().noneMatch(part -> groups.contains(part.id()))) {
+            throw refused(
+                    "the application has none of the groups in the " + backup + ": restore a backup of this application");
+        }
+        return backup;
+    }
+
+    /** Deletes the staged backup of a node that has joined the cluster restored from it. */
+    public static void discardUnused(MusterConfig config) {
+        Path directory = config.storage().dataDirectory();
+        if (directory != null && Files.exists(directory.resolve(STAGED))) {
+            discard(directory.resolve(STAGED));
+        }
+    }
+
+    public Backup description() {
+        return backup;
+    }
+
+    public Path file() {
+        return source.file;
+    }
+
+    /** Returns whether {@code muster.restore.from} names the backup. */
+    public boolean isConfigured() {
+        return source.configured;
+    }
+
+    /** Returns whether an earlier start has begun to unpack the backup. */
+    public boolean isInterrupted() {
+        return source.interrupted;
     }
 
     /**
      * Unpacks the backup.
      *
      * @param cluster the id of the new cluster
-     * @param groups the ids of the application's static groups
+     * @param progress runs after each chunk
      */
-    public void unpack(ClusterId cluster, Collection<Integer> groups) {
+    public void unpack(ClusterId cluster, Runnable progress) {
         Runnable release;
         try {
             release = environment.lock(directory);
@@ -139,13 +237,16 @@ public final class StagedBackup {
         try {
             LogDevice disk = environment.device(directory);
             LogDevice device = storage.files(disk);
-            Backup backup = check(device, groups);
-            if (disk.exists(STAGED)) {
-                disk.rename(STAGED, UNPACKING);
+            if (!source.interrupted) {
+                if (source.configured) {
+                    disk.create(INCOMPLETE, 0).close();
+                } else {
+                    disk.rename(STAGED, UNPACKING);
+                }
                 disk.forceDirectory("");
             }
-            write(device, new UUID(cluster.high(), cluster.low()), backup, groups);
-            disk.delete(UNPACKING);
+            write(device, new UUID(cluster.high(), cluster.low()), progress);
+            disk.delete(source.configured ? INCOMPLETE : UNPACKING);
             disk.forceDirectory("");
             LOG.log(Level.INFO, () -> "node " + config.node().id() + " bootstraps a new cluster from the " + backup);
             warnOfUnused(backup, groups);
@@ -175,23 +276,7 @@ public final class StagedBackup {
         }
     }
 
-    private Backup check(LogDevice device, Collection<Integer> groups) throws IOException {
-        boolean fresh = Files.exists(directory.resolve(STAGED));
-        if (fresh && device.exists(IdentityFile.NAME)) {
-            throw refused(directory + " holds both the data of a node and " + STAGED
-                    + ": delete that file to keep the data, or restore into an empty directory");
-        }
-        try (InputStream in = Files.newInputStream(directory.resolve(fresh ? STAGED : UNPACKING))) {
-            Backup backup = BackupFormat.verify(in, OutputStream.nullOutputStream());
-            if (backup.groups().stream().noneMatch(part -> groups.contains(part.id()))) {
-                throw refused("the application has none of the groups in the " + backup
-                        + ": restore a backup of this application");
-            }
-            return backup;
-        }
-    }
-
-    private void write(LogDevice device, UUID fresh, Backup backup, Collection<Integer> groups) throws IOException {
+    private void write(LogDevice device, UUID fresh, Runnable progress) throws IOException {
         String id = config.node().id();
         Optional<LogIdentity> known = IdentityFile.peek(device);
         LogOwner owner = new LogOwner(known.map(LogIdentity::clusterId).orElse(fresh), id, NodeKey.of(id));
@@ -204,8 +289,14 @@ public final class StagedBackup {
         try (LogStore log = opener.open(owner, known.isPresent(), groups, metadata);
                 SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device);
                 SnapshotSink sink = new SnapshotSink(snapshots, alone);
-                InputStream in = Files.newInputStream(directory.resolve(UNPACKING))) {
-            BackupFormat.read(in, OutputStream.nullOutputStream(), sink);
+                InputStream in = Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING))) {
+            Backup read = BackupFormat.read(in, OutputStream.nullOutputStream(), (part, chunk, last) -> {
+                sink.accept(part, chunk, last);
+                progress.run();
+            });
+            if (!read.equals(backup)) {
+                throw refused(source.file + " has changed since this node started: empty " + directory);
+            }
             Instant now = environment.clock().instant();
             for (Backup.Part part : backup.groups()) {
                 if (log.restored(part.id()).hardState().term() == 0) {

@@ -34,6 +34,17 @@ public final class CommittedLog {
         return log.idAt(log.last());
     }
 
+    /**
+     * Starts a new history after a restore or a forced new cluster.
+     *
+     * @param recovered the log of the recovered node, all of which is committed
+     * @param term the first term of the new cluster
+     */
+    public void replace(Ledger recovered, long term) {
+        log.truncate(1);
+        extend(recovered, recovered.last(), term);
+    }
+
     /** Takes over what a node reports as committed beyond what is known; the rest has been compared before. */
     void extend(Ledger from, long commit, long leaderTerm) {
         long old = log.last();

@@ -226,6 +226,18 @@ public final class Journal {
     }
 
     /**
+     * Accepts the log that a restore or a forced new cluster has written while the node was down.
+     *
+     * @param found the log
+     * @param state its term and vote
+     */
+    public void adopt(Ledger found, HardState state) {
+        durable = found.copy();
+        durableState = state;
+        pending.clear();
+    }
+
+    /**
      * The node was restarted. What it found must be what was durable and then any number of the writes that were under
      * way, in their order: whatever else it is, something was lost, or came back that had never been there.
      *

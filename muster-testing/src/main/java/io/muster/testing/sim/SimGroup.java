@@ -1,5 +1,6 @@
 package io.muster.testing.sim;
 
+import io.muster.testing.checker.Ledger;
 import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.CommittedLog;
 import java.util.ArrayList;
@@ -10,7 +11,8 @@ public final class SimGroup {
     private final String name;
     private final CommittedLog committed = new CommittedLog();
     private final List<SimReplica> replicas = new ArrayList<>();
-    private final Checkers checkers = Checkers.safety(replicas, committed);
+    private Checkers checkers = Checkers.safety(replicas, committed);
+    private boolean rewinds;
 
     SimGroup(String name) {
         this.name = name;
@@ -18,6 +20,22 @@ public final class SimGroup {
 
     void join(SimReplica replica) {
         replicas.add(replica);
+    }
+
+    /** Announces a recovery: the next log that a node finds replaces the committed one. */
+    void rewind() {
+        rewinds = true;
+    }
+
+    /** Returns whether the log is that of a recovery. The group then starts a new history with it. */
+    boolean adopts(Ledger found, long term) {
+        if (!rewinds || found.last() == 0) {
+            return false;
+        }
+        rewinds = false;
+        committed.replace(found, term);
+        checkers = Checkers.safety(replicas, committed);
+        return true;
     }
 
     SimReplica replica(int node) {

@@ -42,7 +42,6 @@ final class SimReplica implements NodeView {
     private final SimNode node;
     private final SimGroup group;
     private final long key;
-    private final Checkers checkers;
     private final Journal journal;
     private @Nullable ReplicaConfig config;
     private Status status = NOTHING;
@@ -59,7 +58,6 @@ final class SimReplica implements NodeView {
         this.node = node;
         this.group = group;
         this.key = node.key();
-        this.checkers = group.checkers();
         this.journal = new Journal(group.committed());
     }
 
@@ -101,6 +99,9 @@ final class SimReplica implements NodeView {
             journal.become(beforeDrop);
         }
         beforeDrop = null;
+        if (group.adopts(found, restored.hardState().term())) {
+            journal.adopt(found, restored.hardState());
+        }
         journal.recovered(name(), found, restored.hardState());
         node.note("recovered " + group.name() + " up to " + found.idAt(found.last()) + ", " + restored.hardState());
     }
@@ -112,7 +113,7 @@ final class SimReplica implements NodeView {
         status = first;
         before = first;
         given = null;
-        checkers.started(this);
+        group.checkers().started(this);
     }
 
     void stepping(Input input) {
@@ -120,7 +121,7 @@ final class SimReplica implements NodeView {
         if (input instanceof Input.Tick(long now)) {
             tick = now;
         }
-        checkers.stepping(this, input);
+        group.checkers().stepping(this, input);
         if (!(input instanceof Input.Tick)) {
             node.note(input);
         }
@@ -134,7 +135,7 @@ final class SimReplica implements NodeView {
                 throw new InvariantViolation(idOf(halt.reason()), name() + " halted: " + halt.reason());
             }
             if (effect instanceof Write write) {
-                checkers.writing(this, write);
+                group.checkers().writing(this, write);
                 journal.issue(write);
             }
         }
@@ -144,7 +145,7 @@ final class SimReplica implements NodeView {
         if (rested != rests() && status.role() == Role.LEADER) {
             node.count(rested ? "silence: ended" : "silence: begun");
         }
-        checkers.stepped(this);
+        group.checkers().stepped(this);
         node.world().trace().step(node.scheduler().now(), node.index(), input, status);
         for (int i = 0; i < effects.size(); i++) {
             Effect effect = effects.get(i);
@@ -170,7 +171,7 @@ final class SimReplica implements NodeView {
             case Effect.Fetch fetch -> node.count("fetches");
             case Effect.FetchSnapshot fetch -> node.count("snapshots asked for");
             case Effect.Restore restore -> {
-                checkers.restoring(this, restore.mark());
+                group.checkers().restoring(this, restore.mark());
                 node.count("snapshots installed");
             }
             case Effect.Distrust lost -> node.count("voters that had lost entries");
@@ -179,7 +180,7 @@ final class SimReplica implements NodeView {
                 node.count("changes and transfers refused: "
                         + refused.refusal().getClass().getSimpleName());
             case Effect.Apply apply -> applying(apply.entries());
-            case Effect.AnswerRead answer -> checkers.answering(this, answer.read(), answer.index());
+            case Effect.AnswerRead answer -> group.checkers().answering(this, answer.read(), answer.index());
             case Effect.RefuseRead refused -> node.count("reads refused");
             case Effect.RefuseProposal refused ->
                 node.count("proposals refused: " + refused.refusal().getClass().getSimpleName());
@@ -202,27 +203,27 @@ final class SimReplica implements NodeView {
 
     private void applying(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
-            checkers.applying(this, entries.get(i));
+            group.checkers().applying(this, entries.get(i));
         }
     }
 
     void reading(long index, long applied) {
-        checkers.reading(this, index, applied);
+        group.checkers().reading(this, index, applied);
     }
 
     /** Callers run beside the steps of the loop, so what breaks here would end a future only. */
     void known(Consistency level) {
-        node.guarded(() -> checkers.known(this, level));
+        node.guarded(() -> group.checkers().known(this, level));
     }
 
     void sending(Message message) {
-        checkers.sending(this, message);
+        group.checkers().sending(this, message);
     }
 
     void forced(long sequence) {
         beforeDrop = null;
         journal.forced(sequence);
-        checkers.forced(this);
+        group.checkers().forced(this);
     }
 
     @Override

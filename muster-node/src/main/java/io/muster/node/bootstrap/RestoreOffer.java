@@ -1,0 +1,42 @@
+package io.muster.node.bootstrap;
+
+import io.muster.wire.Hello;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node without a cluster tells its peers about the backup that it holds. It travels in the labels of the
+ * handshake, which such a node does not use otherwise.
+ *
+ * @param sha256 the checksum of the backup
+ */
+record RestoreOffer(String sha256, Stage stage) {
+    private static final String MARK = "muster.restore";
+
+    enum Stage {
+        /** The node is a learner or a witness, so another node must restore. */
+        JOINS,
+        /** The node could restore. */
+        WAITS,
+        /** The node has begun to restore. */
+        RESTORES
+    }
+
+    /** Returns the offer of a peer, or null if it has none. */
+    static @Nullable RestoreOffer of(Hello peer) {
+        List<String> labels = peer.passport().labels();
+        if (peer.cluster().known() || labels.size() < 3 || !labels.getFirst().equals(MARK)) {
+            return null;
+        }
+        for (Stage stage : Stage.values()) {
+            if (stage.name().equals(labels.get(2))) {
+                return new RestoreOffer(labels.get(1), stage);
+            }
+        }
+        return new RestoreOffer(labels.get(1), Stage.RESTORES);
+    }
+
+    List<String> labels() {
+        return List.of(MARK, sha256, stage.name());
+    }
+}

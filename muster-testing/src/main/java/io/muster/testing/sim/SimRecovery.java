@@ -1,0 +1,63 @@
+package io.muster.testing.sim;
+
+import io.muster.log.IdentityFile;
+import io.muster.node.storage.ForcedRecovery;
+import io.muster.spi.Storage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Replaces the cluster of a simulation with one that is recovered from a backup or from one node's data. The checkers
+ * of each group start again from the log that the recovered node finds.
+ */
+public final class SimRecovery {
+    private final SimWorld world;
+    private Map<String, String> keys = Map.of();
+
+    /**
+     * Changes nothing yet.
+     *
+     * @param world the simulation
+     */
+    public SimRecovery(SimWorld world) {
+        this.world = world;
+    }
+
+    /** {@return the configuration that all nodes need since the last recovery} */
+    public Map<String, String> keys() {
+        return keys;
+    }
+
+    /**
+     * Crashes and wipes all nodes, and configures a backup for their next starts.
+     *
+     * @param backup a backup of the present cluster
+     */
+    public void restore(Path backup) {
+        world.nodes().forEach(SimRecovery::lose);
+        world.groups().forEach(SimGroup::rewind);
+        keys = Map.of("muster.restore.from", backup.toString());
+    }
+
+    /**
+     * Crashes all nodes, makes a new cluster of the data of one, and wipes the others.
+     *
+     * @param survivor the node that keeps its data
+     */
+    public void forceNewCluster(SimNode survivor) {
+        world.nodes().forEach(node -> node.crash(SimDisk.Loss.RANDOM));
+        var identity = IdentityFile.peek(survivor.disk())
+                .orElseThrow(() -> new IllegalStateException(survivor.name() + " has no data: choose another node"));
+        new ForcedRecovery(survivor.disk(), identity, new SimRun(survivor, List.of()))
+                .goOn(Storage.STANDARD, Path.of(survivor.name()));
+        world.nodes().stream().filter(node -> node.index() != survivor.index()).forEach(SimRecovery::lose);
+        world.groups().forEach(SimGroup::rewind);
+        keys = Map.of("muster.bootstrap.join", "true");
+    }
+
+    private static void lose(SimNode node) {
+        node.crash(SimDisk.Loss.NONE);
+        node.data().wipe();
+    }
+}
