@@ -268,7 +268,7 @@ public final class FrameCodec {
     private static void checkTerm(FrameKind kind, long term, FrameLimits limits) {
         if (kind.family() != FrameKind.Family.MESSAGE) {
             checkValue(term == 0, "only Raft messages may have a term");
-        } else if (term < 0 || term >= FrameLimits.NUMBER_LIMIT || term - limits.ownTerm() > FrameLimits.TERM_JUMP) {
+        } else if (!limits.acceptsTerm(term)) {
             throw new FrameException(
                     FrameException.Reason.ABSURD_TERM,
                     kind + " of term " + Long.toUnsignedString(term) + ", the local term is " + limits.ownTerm());

@@ -7,7 +7,8 @@ import io.muster.record.RecordFormat;
  *
  * @param frameBytes longest frame, its length prefix included; at most 64 MiB
  * @param entryBytes largest payload of one entry; an entry with all headers must fit in a frame
- * @param ownTerm this node's highest term; a term more than {@link #TERM_JUMP} above it is rejected
+ * @param ownTerm this node's highest term; a term more than {@link #TERM_JUMP} above it is rejected, unless a
+ *     recovery can have set it
  */
 public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     /** No frame is ever longer: 64 MiB. */
@@ -18,6 +19,11 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
     public static final long NUMBER_LIMIT = 1L << 62;
     /** How far a peer's term may be ahead. */
     public static final long TERM_JUMP = 1L << 32;
+    /**
+     * Terms up to this one are always accepted. The first term after a recovery holds its time in seconds, times
+     * 2<sup>20</sup>, and a node that joins has term 0.
+     */
+    public static final long RECOVERY_TERM_MAX = 1L << 53;
     /** Frames of 64 MiB, entries of 8 MiB. */
     public static final FrameLimits DEFAULT = new FrameLimits(FRAME_BYTES_MAX, 8 << 20, 0);
 
@@ -35,6 +41,10 @@ public record FrameLimits(int frameBytes, int entryBytes, long ownTerm) {
         if (ownTerm < 0) {
             throw new IllegalArgumentException("negative term " + ownTerm);
         }
+    }
+
+    boolean acceptsTerm(long term) {
+        return term >= 0 && term < NUMBER_LIMIT && (term <= RECOVERY_TERM_MAX || term - ownTerm <= TERM_JUMP);
     }
 
     /**

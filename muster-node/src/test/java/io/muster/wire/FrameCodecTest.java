@@ -145,12 +145,12 @@ class FrameCodecTest {
 
     @Test
     void absurdTermIsRefused() {
-        for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 32) + 1, -1}) {
+        for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 53) + 1, -1}) {
             byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1));
             assertReason(FrameException.Reason.ABSURD_TERM, () -> Samples.decode(frame));
         }
-        byte[] far = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, (1L << 32) + 1, 1));
-        FrameLimits later = Samples.LIMITS.withOwnTerm(1);
+        byte[] far = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, (1L << 53) + 1, 1));
+        FrameLimits later = Samples.LIMITS.withOwnTerm(1L << 53);
         FrameCodec.decodeMessage(ByteBuffer.wrap(far), Samples.FROM, Samples.TO, later);
     }
 
