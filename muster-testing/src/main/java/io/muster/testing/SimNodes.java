@@ -1,7 +1,5 @@
 package io.muster.testing;
 
-import java.nio.file.Path;
-import io.muster.testing.sim.SimRecovery;
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
@@ -9,7 +7,9 @@ import io.muster.testing.host.PlainMachine;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
+import io.muster.testing.sim.SimRecovery;
 import io.muster.testing.sim.SimWorld;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +120,8 @@ public final class SimNodes implements AutoCloseable {
      */
     public String leader(String group) {
         SimLeaders leaders = new SimLeaders(world, this::node);
-        runUntil("a leader of group " + group, PATIENCE, () -> !leaders.of(group).isEmpty());
+        runUntil(
+                "a leader of group " + group, PATIENCE, () -> !leaders.of(group).isEmpty());
         return leaders.of(group).getFirst();
     }
 

@@ -19,6 +19,7 @@ import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowState;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,7 @@ final class BatchWorkload implements Workload {
     private final Map<String, Boolean> batches = new TreeMap<>();
     private final Map<String, Set<Integer>> accepted = new TreeMap<>();
     private final Map<String, Set<String>> releases = new TreeMap<>();
+    private final Set<String> earlier = new TreeSet<>();
 
     BatchWorkload(Keys keys, Tally tally) {
         this.keys = keys;
@@ -149,12 +151,27 @@ final class BatchWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery recovery, Instant time) {
+        earlier.addAll(batches.keySet());
+        batches.clear();
+    }
+
+    @Override
     public boolean idle(Services services) {
-        return batches.keySet().stream().allMatch(id -> services.workflows()
-                .handle(Batch.class, id)
-                .describe()
-                .state()
-                .closed());
+        // The earlier batches have lost their clients.
+        earlier.removeIf(id -> {
+            WorkflowHandle<List<Integer>> batch = services.workflows().handle(Batch.class, id);
+            Optional<WorkflowInfo> open =
+                    batch.find().filter(info -> !info.state().closed());
+            open.ifPresent(info -> WorkflowWorkload.cancel(batch, info));
+            return open.isEmpty();
+        });
+        return earlier.isEmpty()
+                && batches.keySet().stream().allMatch(id -> services.workflows()
+                        .handle(Batch.class, id)
+                        .describe()
+                        .state()
+                        .closed());
     }
 
     @Override

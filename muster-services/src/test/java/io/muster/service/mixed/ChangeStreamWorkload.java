@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +79,8 @@ final class ChangeStreamWorkload implements Workload {
     private final Map<String, Dispenser> dispensers = new TreeMap<>();
     private final Map<String, ChangeSource> sources = new TreeMap<>();
     private final Set<String> tickets = new TreeSet<>();
-    private int requests;
+    private final Set<String> requests = new TreeSet<>();
+    private Recovery recovery = Recovery.NONE;
 
     ChangeStreamWorkload(Keys keys, Tally tally) {
         this.keys = keys;
@@ -115,24 +118,50 @@ final class ChangeStreamWorkload implements Workload {
 
     @Override
     public Request next(String id, SplittableRandom random) {
-        requests++;
+        requests.add(id);
         WriteOptions options = WriteOptions.of(TIMEOUT).withIdempotencyKey(keys.of(id));
         return services -> tickets.add(
                 new String(group(services).call(id.getBytes(UTF_8), options).bytes(), UTF_8));
     }
 
     @Override
-    public boolean idle(Services services) {
+    public void recovered(Recovery kind, Instant time) {
+        recovery = kind;
+        requests.clear();
+        tickets.clear();
+    }
+
+    private long issued(Services services) {
         Dispenser local = dispensers.get(services.node().id());
-        return stream(services).size() >= group(services).read(Consistency.LINEARIZABLE, TIMEOUT, local::digest);
+        return group(services).read(Consistency.LINEARIZABLE, TIMEOUT, local::digest);
+    }
+
+    private static long number(String ticket) {
+        return Long.parseLong(ticket.substring(0, ticket.indexOf(' ')));
+    }
+
+    @Override
+    public boolean idle(Services services) {
+        return recovery == Recovery.FORCED
+                ? stream(services).containsAll(tickets)
+                : stream(services).size() >= issued(services);
     }
 
     @Override
     public void verify(Services services) {
-        List<String> stream = stream(services);
-        assertEquals(requests, stream.size(), "the length of the change stream");
+        List<String> all = stream(services);
+        if (recovery == Recovery.RESTORE) {
+            assertEquals(
+                    LongStream.rangeClosed(1, issued(services)).boxed().toList(),
+                    all.stream().map(ChangeStreamWorkload::number).toList(),
+                    "the numbers in the change stream");
+        }
+        List<String> stream = all.stream()
+                .filter(ticket -> requests.contains(ticket.substring(ticket.indexOf(' ') + 1)))
+                .toList();
+        assertEquals(requests.size(), stream.size(), "the length of the change stream");
         List<String> inOrder = tickets.stream()
-                .sorted(Comparator.comparingLong(ticket -> Long.parseLong(ticket.substring(0, ticket.indexOf(' ')))))
+                .sorted(Comparator.comparingLong(ChangeStreamWorkload::number))
                 .toList();
         assertEquals(inOrder, stream, "the change stream");
         stream.forEach(event -> tally.count("change stream: event"));

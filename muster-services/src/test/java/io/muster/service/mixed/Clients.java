@@ -54,6 +54,11 @@ final class Clients {
         this.tally = tally;
     }
 
+    /** Gives up the open requests, because their cluster is lost. */
+    void abandon() {
+        open.clear();
+    }
+
     /** Adds a request, unless too many wait for their replies. */
     void submit(Workload workload) {
         if (open.size() < OPEN_MAX) {

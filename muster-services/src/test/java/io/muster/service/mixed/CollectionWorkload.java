@@ -6,10 +6,13 @@ import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /** Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. */
@@ -17,6 +20,8 @@ final class CollectionWorkload implements Workload {
     private final Keys keys;
     private final Tally tally;
     private final Map<String, Long> drawn = new TreeMap<>();
+    private final Set<String> requests = new TreeSet<>();
+    private Recovery recovery = Recovery.NONE;
 
     CollectionWorkload(Keys keys, Tally tally) {
         this.keys = keys;
@@ -39,6 +44,7 @@ final class CollectionWorkload implements Workload {
     @Override
     public Request next(String id, SplittableRandom random) {
         String key = keys.of(id);
+        requests.add(id);
         return services -> {
             long number =
                     key == null ? counter(services).add(1) : counter(services).add(1, key);
@@ -48,13 +54,29 @@ final class CollectionWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery kind, Instant time) {
+        recovery = kind;
+        requests.clear();
+        drawn.clear();
+    }
+
+    @Override
     public void verify(Services services) {
-        assertEquals(drawn.size(), counter(services).get(), "the counter");
+        long counter = counter(services).get();
+        Map<String, Long> stored = new TreeMap<>(map(services));
+        if (recovery == Recovery.NONE) {
+            assertEquals(drawn.size(), counter, "the counter");
+        } else {
+            assertEquals(stored.size(), Set.copyOf(stored.values()).size(), "a number is shared: " + stored);
+            stored.keySet().retainAll(requests);
+        }
         assertEquals(
-                LongStream.rangeClosed(1, drawn.size()).boxed().toList(),
+                LongStream.rangeClosed(counter - drawn.size() + 1, counter)
+                        .boxed()
+                        .toList(),
                 drawn.values().stream().sorted().toList(),
                 "the replies of the counter");
-        assertEquals(drawn, new TreeMap<>(map(services)), "the map");
+        assertEquals(drawn, stored, "the map");
         drawn.keySet().forEach(id -> tally.count("collections: number drawn"));
     }
 

@@ -55,6 +55,18 @@ final class Faults {
         next = sim.now().plusSeconds(1);
     }
 
+    /** Plans one further fault that the only voter of a recovered cluster survives too. */
+    void planOneMore() {
+        List<Kind> kinds = List.of(Kind.CRASH, Kind.CRASH_ALL, Kind.RESTART, Kind.PAUSE, Kind.PARTITION);
+        planned.add(kinds.get(random.nextInt(kinds.size())));
+        next = sim.now().plusMillis(random.nextLong(1000, 3000));
+    }
+
+    /** Adds an event to the report of a failure. */
+    void note(String event) {
+        history.add(sim.now().toMillis() + " ms: " + event);
+    }
+
     /** Returns whether all faults have been injected and have ended. */
     boolean over() {
         return planned.isEmpty() && active.isEmpty();
@@ -80,7 +92,7 @@ final class Faults {
         Kind kind = planned.remove();
         String node = kind == Kind.JOIN ? joiners.remove() : target(targets);
         Duration time = Duration.ofMillis(random.nextLong(200, 5000));
-        history.add(sim.now().toMillis() + " ms: " + kind + " " + node + " for " + time.toMillis() + " ms");
+        note(kind + " " + node + " for " + time.toMillis() + " ms");
         tally.count("fault: " + kind);
         Runnable end = inject(kind, node, time);
         active.add(new Active(node, sim.now().plus(time), end));

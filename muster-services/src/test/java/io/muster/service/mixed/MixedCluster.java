@@ -6,12 +6,17 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Simulated nodes that run all services and the code of the workloads. */
 final class MixedCluster implements AutoCloseable {
@@ -36,6 +41,7 @@ final class MixedCluster implements AutoCloseable {
     private final Map<String, Map<String, CommandHandler>> handlers = new TreeMap<>();
     private final Set<String> drained = new TreeSet<>();
     private final SimNodes sim;
+    private @Nullable Path backupFile;
 
     MixedCluster(long seed, Shape shape, List<Workload> workloads) {
         this.shape = shape;
@@ -114,8 +120,23 @@ final class MixedCluster implements AutoCloseable {
                 .allMatch(group -> node.glance(group).ready()));
     }
 
+    /** Returns a temporary file that lasts as long as the cluster. */
+    Path backupFile() throws IOException {
+        if (backupFile == null) {
+            backupFile = Files.createTempFile("mixed-", ".backup");
+        }
+        return backupFile;
+    }
+
     @Override
     public void close() {
         sim.close();
+        try {
+            if (backupFile != null) {
+                Files.delete(backupFile);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -4,19 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.service.Services;
 import io.muster.testing.SimNodes;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/** One seed of the mixed run: load under faults, recovery, the oracles, and the end of all retentions. */
+/** One seed of the mixed run: load under faults, the oracles, a recovery, both again, and all retentions. */
 final class MixedRun {
     static final String SEEDS = "muster.mixed.seeds";
 
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int REQUESTS_AFTER_RECOVERY = 24;
     /** The longest retention is that of a schedule which no node runs: 30 days. */
     private static final Duration RETENTIONS = Duration.ofDays(31);
 
@@ -25,6 +29,9 @@ final class MixedRun {
     private final List<Workload> workloads;
     private final SplittableRandom random;
     private final Tally tally;
+    private final Faults faults;
+    private final Clients clients;
+    private final Backups backups;
 
     private MixedRun(MixedCluster cluster, List<Workload> workloads, long seed, Tally tally) {
         this.cluster = cluster;
@@ -32,6 +39,9 @@ final class MixedRun {
         this.workloads = workloads;
         this.random = new SplittableRandom(~seed);
         this.tally = tally;
+        this.faults = new Faults(cluster, random.split(), tally);
+        this.clients = new Clients(cluster, random.split(), tally);
+        this.backups = new Backups(cluster, random.split(), tally);
     }
 
     /** Returns a new instance of each workload. */
@@ -56,21 +66,24 @@ final class MixedRun {
         MixedCluster.Shape shape = MixedCluster.Shape.of(seed);
         tally.expect(Faults.OUTCOMES);
         tally.expect(Clients.OUTCOMES);
+        tally.expect(Backups.OUTCOMES);
+        tally.expect(List.of("recovery: RESTORE", "recovery: FORCED"));
         tally.expect(List.of("placement: on", "placement: off", "placement: shard moved"));
         workloads.forEach(workload -> tally.expect(workload.outcomes()));
         tally.count(shape.placed() ? "placement: on" : "placement: off");
         try (MixedCluster cluster = new MixedCluster(seed, shape, workloads)) {
             MixedRun run = new MixedRun(cluster, workloads, seed, tally);
-            Faults faults = new Faults(cluster, run.random.split(), tally);
             try {
-                run.load(faults);
+                run.load();
+                run.verify();
+                run.recover(Recovery.of(seed));
                 run.verify();
                 run.expire();
                 return cluster.sim().traceHash();
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(
                         "seed " + seed + " failed at " + cluster.sim().now().toMillis() + " ms; repeat it with\n"
-                                + command(seed) + "\n" + shape + "\n" + faults + "\n" + e.getMessage(),
+                                + command(seed) + "\n" + shape + "\n" + run.faults + "\n" + e.getMessage(),
                         e);
             }
         }
@@ -81,16 +94,75 @@ final class MixedRun {
                 + " '-Dtest=MixedRunTest#allServicesKeepTheirPromisesUnderFaults' -D" + SEEDS + "=" + seed;
     }
 
-    private void load(Faults faults) {
+    private void load() {
         sim.runUntil("the cluster to form", PATIENCE, cluster::ready);
         sim.runFor(Duration.ofSeconds(1));
-        Clients clients = new Clients(cluster, random.split(), tally);
-        await("the end of the faults", () -> {
-            clients.submit(workloads.get(random.nextInt(workloads.size())));
+        await("the end of the faults, and a backup", () -> {
+            submit();
+            faults.tick();
+            backups.tick();
+            return faults.over() && !backups.isEmpty() ? List.of() : List.of("not all nodes are ready");
+        });
+        awaitReplies();
+    }
+
+    private void submit() {
+        clients.submit(workloads.get(random.nextInt(workloads.size())));
+        clients.tick();
+    }
+
+    /** Replaces the cluster, starts its nodes in random order, and runs more load with one fault. */
+    private void recover(Recovery recovery) throws IOException {
+        tally.count("recovery: " + recovery);
+        List<String> nodes = new ArrayList<>(sim.ids());
+        Collections.shuffle(nodes, random);
+        if (recovery == Recovery.RESTORE) {
+            sim.restore(Files.write(cluster.backupFile(), backups.any()));
+        } else {
+            forceNewCluster(nodes.get(random.nextInt(nodes.size())));
+        }
+        faults.note(recovery + ", the nodes start in the order " + nodes);
+        clients.abandon();
+        Instant time = cluster.on(nodes.getFirst()).node().host().clock().instant();
+        workloads.forEach(workload -> workload.recovered(recovery, time));
+        for (String node : nodes) {
+            sim.restart(node);
+            sim.runFor(Duration.ofMillis(random.nextLong(400)));
+        }
+        faults.planOneMore();
+        for (int requests = 0; requests < REQUESTS_AFTER_RECOVERY || !faults.over(); requests++) {
+            if (requests < REQUESTS_AFTER_RECOVERY) {
+                submit();
+            }
             clients.tick();
             faults.tick();
-            return faults.over() ? List.of() : List.of("a fault waits for all nodes to be ready");
-        });
+            sim.runFor(TICK);
+        }
+        awaitReplies();
+    }
+
+    /** The survivor loses one peer first, so it lags only in the groups that this peer leads. */
+    private void forceNewCluster(String survivor) {
+        List<String> groups = sim.node(survivor).groups();
+        List<String> leaders = groups.stream()
+                .map(sim::leader)
+                .filter(leader -> !leader.equals(survivor))
+                .toList();
+        if (!leaders.isEmpty()) {
+            String lost = leaders.get(random.nextInt(leaders.size()));
+            faults.note("the survivor " + survivor + " no longer hears " + lost);
+            sim.cut(lost, survivor);
+        }
+        for (int round = 0; round < 8; round++) {
+            workloads.stream().filter(workload -> random.nextInt(4) == 0).forEach(clients::submit);
+            clients.tick();
+            sim.runFor(TICK);
+        }
+        sim.forceNewCluster(survivor);
+        sim.heal();
+    }
+
+    private void awaitReplies() {
         await("replies", () -> {
             clients.tick();
             return clients.unanswered();

@@ -25,10 +25,14 @@ final class ScheduleWorkload implements Workload {
     /** The 100 records that a schedule keeps must cover the whole run. */
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
+    /** The longest time from the loss of a cluster until all nodes have started again. */
+    private static final Duration OUTAGE = Duration.ofSeconds(10);
+
     private final Tally tally;
     private final Map<String, AutoCloseable> registrations = new TreeMap<>();
     private final Map<Instant, List<Integer>> begun = new TreeMap<>();
     private final Set<String> finished = new TreeSet<>();
+    private Instant recoveredAt = Instant.MIN;
 
     ScheduleWorkload(Tally tally) {
         this.tally = tally;
@@ -56,6 +60,11 @@ final class ScheduleWorkload implements Workload {
         return services -> services.schedules().list();
     }
 
+    @Override
+    public void recovered(Recovery recovery, Instant time) {
+        recoveredAt = time;
+    }
+
     /** The schedule has caught up when it waits for an occurrence in the future. */
     @Override
     public boolean idle(Services services) {
@@ -71,6 +80,17 @@ final class ScheduleWorkload implements Workload {
         Instant due = records.getFirst().from();
         assertFalse(begun.keySet().iterator().next().isBefore(due), "the first run has no record");
         for (RunRecord record : records) {
+            if (due.isBefore(recoveredAt)
+                    || (record.outcome() == RunRecord.Outcome.SKIPPED && due.isBefore(recoveredAt.plus(OUTAGE)))) {
+                // A recovery loses the records of runs, and skips what was due until the new cluster began.
+                assertEquals(due, record.from(), "the first occurrence of " + record);
+                assertTrue(
+                        record.outcome() != RunRecord.Outcome.SKIPPED
+                                || record.to().isBefore(recoveredAt.plus(OUTAGE)),
+                        "skipped long after the recovery: " + record);
+                due = record.to().plus(PERIOD);
+                continue;
+            }
             assertEquals(List.of(due, due), List.of(record.from(), record.to()), "the occurrence of " + record);
             boolean right =
                     switch (record.outcome()) {

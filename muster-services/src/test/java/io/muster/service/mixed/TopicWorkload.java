@@ -11,6 +11,7 @@ import io.muster.service.topic.Subscription;
 import io.muster.service.topic.TopicMessage;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ final class TopicWorkload implements Workload {
     private final Set<Long> rejected = new TreeSet<>();
     private final Map<String, Subscription> consumers = new TreeMap<>();
     private int attempts;
+
+    // The highest offset that a client has seen before the recovery, or -1.
+    private long seen = -1;
+    private boolean recovered;
 
     TopicWorkload(Tally tally) {
         this.tally = tally;
@@ -77,6 +82,14 @@ final class TopicWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery recovery, Instant time) {
+        recovered = true;
+        seen = acknowledged.values().stream().max(Long::compare).orElse(-1L);
+        acknowledged.clear();
+        handled.clear();
+    }
+
+    @Override
     public boolean idle(Services services) {
         var checkpoints = topic(services).status().consumers();
         return !checkpoints.isEmpty() && checkpoints.getFirst().lag() == 0;
@@ -84,17 +97,26 @@ final class TopicWorkload implements Workload {
 
     @Override
     public void verify(Services services) {
-        List<String> stored =
-                topic(services).read(0, 1000).stream().map(TopicMessage::value).toList();
+        List<TopicMessage<String>> messages = topic(services).read(0, 1000);
+        List<String> stored = messages.stream().map(TopicMessage::value).toList();
+        Map<String, Long> offsets = new TreeMap<>();
+        messages.forEach(message -> offsets.put(message.value(), message.offset()));
         assertEquals(stored.size(), Set.copyOf(stored).size(), "a message is doubled: " + stored);
         assertTrue(possible.containsAll(stored), "a refused message is stored: " + stored);
-        acknowledged.forEach((value, offset) -> assertEquals(offset, stored.indexOf(value), "the offset of " + value));
-        long next = 0;
+        acknowledged.forEach((value, offset) -> {
+            assertEquals(offset, offsets.get(value), "the offset of " + value);
+            assertTrue(recovered ? offset > seen : offset == stored.indexOf(value), value + " has offset " + offset);
+        });
+        // The consumer's checkpoint may lie anywhere among the messages from before the recovery.
+        long next = recovered
+                ? acknowledged.keySet().stream().mapToInt(stored::indexOf).min().orElse(stored.size())
+                : 0;
         for (TopicMessage<String> message : handled) {
-            assertTrue(message.offset() <= next, "the consumer skipped offset " + next);
-            assertEquals(message.offset(), stored.indexOf(message.value()), "the delivery of " + message);
-            tally.count(message.offset() == next ? "topic: delivered" : "topic: delivered again");
-            next = Math.max(next, message.offset() + 1);
+            int position = stored.indexOf(message.value());
+            assertTrue(position <= next, "the consumer skipped message " + next);
+            assertEquals(offsets.get(message.value()), message.offset(), "the delivery of " + message);
+            tally.count(position == next ? "topic: delivered" : "topic: delivered again");
+            next = Math.max(next, position + 1);
         }
         assertEquals(stored.size(), next, "the number of consumed messages");
     }

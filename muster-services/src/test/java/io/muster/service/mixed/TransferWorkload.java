@@ -14,7 +14,9 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -95,6 +97,10 @@ final class TransferWorkload implements Workload {
     private final Tally tally;
     private final List<Transfer> transfers = new ArrayList<>();
     private final Map<String, List<Boolean>> replies = new TreeMap<>();
+
+    // The transfers before the recovery, by id.
+    private final Map<String, Transfer> earlier = new TreeMap<>();
+    private Recovery recovery = Recovery.NONE;
 
     TransferWorkload(Keys keys, Tally tally) {
         this.keys = keys;
@@ -178,12 +184,37 @@ final class TransferWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery kind, Instant time) {
+        recovery = kind;
+        transfers.forEach(transfer -> earlier.put(transfer.id(), transfer));
+        transfers.clear();
+    }
+
+    @Override
     public boolean idle(Services services) {
-        // No inbox shows a tell that is on its way between two shards, but the sum lacks it.
+        if (recovery != Recovery.NONE) {
+            // The clients of the earlier transfers no longer requeue them.
+            services.entities().messages(StoredMessage.State.DEAD, "", 10).stream()
+                    .filter(dead -> dead.toString().contains("a cycle of calls"))
+                    .forEach(dead -> services.entities().requeue(dead.messageId()));
+        }
+        // No inbox shows a tell that is on its way between two shards, but the entries and the sum lack it.
         return Stream.of(StoredMessage.State.DELAYED, StoredMessage.State.QUEUED, StoredMessage.State.RETRYING)
                         .allMatch(state ->
                                 services.entities().messages(state, "", 1).isEmpty())
-                && sum(services) >= OPENING * ACCOUNTS.size();
+                && (recovery == Recovery.FORCED
+                        ? entries(services)
+                                .containsAll(transfers.stream()
+                                        .filter(this::accepted)
+                                        .map(transfer -> "+" + transfer.id())
+                                        .toList())
+                        : sum(services) >= OPENING * ACCOUNTS.size());
+    }
+
+    private static List<String> entries(Services services) {
+        return ACCOUNTS.stream()
+                .flatMap(id -> accounts(services).get(id).book().entries().stream())
+                .toList();
     }
 
     private static long sum(Services services) {
@@ -196,7 +227,15 @@ final class TransferWorkload implements Workload {
     public void verify(Services services) {
         ACCOUNTS.forEach(id -> verify(id, accounts(services).get(id).book()));
         assertEquals(List.of(), services.entities().messages(StoredMessage.State.DEAD, "", 10), "dead letters");
-        assertEquals(OPENING * ACCOUNTS.size(), sum(services), "the sum of the balances");
+        if (recovery != Recovery.FORCED) {
+            assertEquals(OPENING * ACCOUNTS.size(), sum(services), "the sum of the balances");
+            List<String> entries = entries(services);
+            for (String id : earlier.keySet()) {
+                int debits = Collections.frequency(entries, "-" + id);
+                assertTrue(debits <= 1, id + " is debited " + debits + " times");
+                assertEquals(debits, Collections.frequency(entries, "+" + id), "the credits of " + id);
+            }
+        }
         for (Transfer transfer : transfers) {
             assertEquals(1, replies.get(transfer.id()).stream().distinct().count(), "the replies to " + transfer);
             tally.count("transfer: " + (accepted(transfer) ? transfer.route() : "declined"));
@@ -206,6 +245,13 @@ final class TransferWorkload implements Workload {
     private void verify(String account, Book book) {
         long balance = OPENING;
         List<String> entries = new ArrayList<>();
+        for (String entry : book.entries()) {
+            Transfer old = earlier.get(entry.substring(1));
+            if (old != null) {
+                balance += entry.startsWith("+") ? old.amount() : -old.amount();
+                entries.add(entry);
+            }
+        }
         for (Transfer transfer : transfers) {
             if (accepted(transfer) && transfer.from().equals(account)) {
                 balance -= transfer.amount();

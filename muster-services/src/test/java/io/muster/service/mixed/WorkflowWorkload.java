@@ -19,6 +19,7 @@ import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowState;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,10 @@ final class WorkflowWorkload implements Workload {
     // By the name of each step that has begun.
     private final Map<String, Set<String>> activityKeys = new TreeMap<>();
     private final Map<String, Set<Integer>> attempts = new TreeMap<>();
+
+    // The orders and the time before the recovery.
+    private final Set<String> earlier = new TreeSet<>();
+    private Instant recoveredAt = Instant.MIN;
 
     WorkflowWorkload(Keys keys, Tally tally) {
         this.keys = keys;
@@ -161,7 +166,39 @@ final class WorkflowWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery recovery, Instant time) {
+        earlier.addAll(orders.keySet());
+        orders.clear();
+        recoveredAt = time;
+    }
+
+    /** The earlier orders have lost their clients, and a child may have lost its parent. */
+    private void cancelEarlier(Services services) {
+        for (WorkflowInfo info : executions(services)) {
+            if (info.type().equals("order") && earlier.contains(info.key())) {
+                cancel(services.workflows().handle(Order.class, info.key()), info);
+            } else if (info.type().equals("child") && info.started().isBefore(recoveredAt)) {
+                cancel(services.workflows().handle(Child.class, info.key()), info);
+            }
+        }
+    }
+
+    /** Cancels an execution once, as an operator would. */
+    static void cancel(WorkflowHandle<?> handle, WorkflowInfo info) {
+        try {
+            if (!info.state().closed() && !info.cancelRequested()) {
+                handle.cancel();
+            }
+        } catch (ServiceException e) {
+            if (e.reason() != ServiceException.Reason.CLOSED) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
     public boolean idle(Services services) {
+        cancelEarlier(services);
         return executions(services).stream()
                 .allMatch(info -> info.state().closed() || info.state() == WorkflowState.PARKED);
     }
@@ -169,6 +206,7 @@ final class WorkflowWorkload implements Workload {
     @Override
     public void verify(Services services) {
         orders.forEach((id, plan) -> verify(services.workflows().handle(Order.class, id), plan));
+        activityKeys.keySet().removeIf(step -> earlier.contains(step.substring(0, step.indexOf('/'))));
         activityKeys.forEach((step, found) -> assertEquals(1, found.size(), "the keys of step " + step + ": " + found));
         assertEquals(
                 activityKeys.size(), activityKeys.values().stream().distinct().count(), "steps share a key");

@@ -2,6 +2,7 @@ package io.muster.service.mixed;
 
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -27,6 +28,9 @@ interface Workload {
 
     /** Returns the next request. Only this method may use {@code random}. */
     Request next(String id, SplittableRandom random);
+
+    /** Forgets the requests that a recovery may have lost. The oracle then expects everything of later requests. */
+    default void recovered(Recovery recovery, Instant time) {}
 
     /** Returns whether the background work has ended. All requests have returned, and all faults have ended. */
     default boolean idle(Services services) {

@@ -85,7 +85,7 @@ public final class Checkers extends Checker {
                 new Ordering(),
                 new MatchIndexTrue(nodes),
                 new NextAboveMatch(),
-                new StateMachineSafety(),
+                new StateMachineSafety(committed.log()),
                 new DigestEqual(),
                 new NoCrossTalk(),
                 new CountersReturn(),

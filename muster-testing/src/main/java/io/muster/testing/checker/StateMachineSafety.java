@@ -6,8 +6,17 @@ import io.muster.raft.SnapshotMark;
 
 /** Checks S5: every node applies the same entry at an index, and skips only indexes that a snapshot covers. */
 final class StateMachineSafety extends Checker {
-    private final Ledger applied = new Ledger();
+    private final Ledger applied;
     private final PerNode<long[]> positions = new PerNode<>(() -> new long[1]);
+
+    StateMachineSafety() {
+        this(new Ledger());
+    }
+
+    /** Starts from the log of a recovered cluster. */
+    StateMachineSafety(Ledger history) {
+        applied = history.copy();
+    }
 
     @Override
     public String id() {

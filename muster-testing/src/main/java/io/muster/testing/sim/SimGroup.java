@@ -1,8 +1,8 @@
 package io.muster.testing.sim;
 
-import io.muster.testing.checker.Ledger;
 import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.CommittedLog;
+import io.muster.testing.checker.Ledger;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +25,7 @@ public final class SimGroup {
     /** Announces a recovery: the next log that a node finds replaces the committed one. */
     void rewind() {
         rewinds = true;
+        replicas.forEach(SimReplica::forgetStatus);
     }
 
     /** Returns whether the log is that of a recovery. The group then starts a new history with it. */

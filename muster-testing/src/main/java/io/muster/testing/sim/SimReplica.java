@@ -12,7 +12,6 @@ import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
-import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.Journal;
 import io.muster.testing.checker.Ledger;
 import io.muster.testing.checker.NodeView;
@@ -84,6 +83,12 @@ final class SimReplica implements NodeView {
         stepping = false;
         beforeDrop = journal.copy();
         journal.become(new Journal(group.committed()));
+    }
+
+    /** The cluster is replaced, so the last status says nothing about the next run. */
+    void forgetStatus() {
+        status = NOTHING;
+        before = NOTHING;
     }
 
     boolean isForgotten() {
