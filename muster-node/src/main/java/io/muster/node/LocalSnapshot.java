@@ -103,7 +103,11 @@ final class LocalSnapshot implements GroupSnapshot {
         capture.release();
         EntryId last = opened.snapshot().last();
         return new Backup.Part(
-                name(), group.driver().id(), last.index(), last.term(), opened.content().bytes());
+                name(),
+                group.driver().id(),
+                last.index(),
+                last.term(),
+                opened.content().bytes());
     }
 
     private Optional<SnapshotReader> open() {

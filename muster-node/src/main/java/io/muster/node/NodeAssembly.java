@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import io.muster.node.bootstrap.RestoreFormation;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
@@ -12,6 +11,7 @@ import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
 import io.muster.node.bootstrap.PeerSurvey;
+import io.muster.node.bootstrap.RestoreFormation;
 import io.muster.node.bootstrap.RestoredCluster;
 import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.call.CallLimiter;
@@ -195,7 +195,9 @@ public final class NodeAssembly {
         StagedBackup backup = StagedBackup.find(config, environment, kept, groups);
         if (backup != null && !restored.restoreAtOnce(backup, found, this::survey, random)) {
             BootstrapHandshake door = new BootstrapHandshake(config.membership().votes(), environment);
-            return waiting(door, peers -> new RestoreFormation(restored, backup, peers, door, network.discovery(peers), random));
+            return waiting(
+                    door,
+                    peers -> new RestoreFormation(restored, backup, peers, door, network.discovery(peers), random));
         }
         ClusterId cluster = backup == null ? found : NodeStorage.cluster(config, environment, kept);
         boolean allNamed = !BootstrapHandshake.joins(config) && InitialVoters.allNamed(config);
@@ -210,7 +212,8 @@ public final class NodeAssembly {
                 .filter(restored::matches)
                 .findFirst()
                 .map(NodeStorage.Origin::joining)
-                .orElse(NodeStorage.Origin.founding(restored.voters(), config.node().clusterName()));
+                .orElse(NodeStorage.Origin.founding(
+                        restored.voters(), config.node().clusterName()));
         try {
             return form(origin, node -> {});
         } catch (StorageException damage) {

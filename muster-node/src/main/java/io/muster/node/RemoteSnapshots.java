@@ -101,7 +101,8 @@ final class RemoteSnapshots {
         }
 
         private CompletableFuture<byte[]> ask(byte operation, long number, Duration timeout) {
-            return send(node, new BackupRequest(operation, attempt, shard.driver().id(), number), timeout, outdated);
+            return send(
+                    node, new BackupRequest(operation, attempt, shard.driver().id(), number), timeout, outdated);
         }
 
         @Override

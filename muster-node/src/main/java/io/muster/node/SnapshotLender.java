@@ -85,8 +85,7 @@ final class SnapshotLender {
         switch (request.operation()) {
             case BackupRequest.COMMIT_INDEX ->
                 forward(loan.snapshot.commitIndex(Duration.ofMillis(number)).thenApply(index -> encode(index)), answer);
-            case BackupRequest.CAPTURE ->
-                forward(loan.snapshot.capture(number).thenApply(done -> NOTHING), answer);
+            case BackupRequest.CAPTURE -> forward(loan.snapshot.capture(number).thenApply(done -> NOTHING), answer);
             case BackupRequest.DESCRIBE -> forward(loan.description, answer);
             case BackupRequest.READ -> {
                 keepAll(key.attempt);

@@ -15,27 +15,33 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
+import io.muster.log.LogOwner;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.storage.BackupFormat;
+import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
+import io.muster.spi.Storage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
@@ -283,16 +289,124 @@ final class BackupTest {
         byte[] backup = backupOfOneTransfer();
         restore("new1", backup);
         restore("new2", backup);
-        assertFails(BackupException.Reason.REFUSED, "only 'n1'", () -> start(member("new", 2)));
         start(member("new", 3));
+        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> start(member("new", 2)));
         assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> start(member("new", 1)));
-        stop();
 
+        stop();
         assertEquals(2, transfer(start(member("new", 1)), "default", 2));
         MusterNode empty = start(member("new", 3));
-        Await.until(
-                "the empty cluster is rejected",
-                () -> String.valueOf(empty.glance("default").reason()).contains("MUSTER-0323"));
+        awaitReason(empty, "MUSTER-0323");
+    }
+
+    private static void awaitReason(MusterNode node, String text) {
+        Await.until(text, () -> String.valueOf(node.glance("default").reason()).contains(text));
+    }
+
+    /** Asserts that one cluster of three has the transfer of the backup. */
+    private void assertRestored() {
+        Await.until("all have a cluster", () -> nodes.stream()
+                .allMatch(node -> node.glance("default").ready()));
+        awaitThreeVoters("default");
+        long expected = 2;
+        for (MusterNode node : nodes) {
+            assertEquals(expected++, transfer(node, "default", 2));
+        }
+    }
+
+    @Test
+    void nodesWithTheSameBackupWaitForTheOneThatRestoresIt() {
+        byte[] backup = backupOfOneTransfer();
+        IntStream.rangeClosed(1, 3).forEach(number -> restore("new" + number, backup));
+        start(member("new", 3));
+        awaitReason(start(member("new", 2)), "is not restored yet");
+        start(member("new", 1));
+        assertRestored();
+        assertFalse(Files.exists(directory.resolve("new3/restore.backup")));
+    }
+
+    @Test
+    void anEmptyNodeWaitsForAPeerThatHoldsABackup() {
+        restore("new2", backupOfOneTransfer());
+        start(member("new", 2));
+        awaitReason(start(member("new", 3)), "[n2] to restore");
+        start(member("new", 1));
+        assertRestored();
+    }
+
+    @Test
+    void aNodeWithAnotherBackupThanTheRestoredOneDoesNotStart() {
+        restore("new1", backupOfOneTransfer());
+        restore("new2", backupOfOneTransfer());
+        start(member("new", 1));
+        assertFails(BackupException.Reason.REFUSED, "another backup", () -> start(member("new", 2)));
+    }
+
+    @Test
+    void peersWithoutIdsFormOneClusterFromTheSameBackup() {
+        byte[] backup = backupOfOneTransfer();
+        String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
+        for (int number = 3; number > 0; number--) {
+            restore("new" + number, backup);
+            start(member("new", number).peers(peers));
+        }
+        assertRestored();
+    }
+
+    @Test
+    void aNodeWhosePeersHaveNoIdsRestoresAlone() {
+        restore("new2", backupOfOneTransfer());
+        String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
+        start(member("new", 2).peers(peers)).awaitLeader(TIMEOUT);
+        IntStream.of(1, 3).forEach(number -> start(member("new", number).peers(peers)));
+        assertRestored();
+    }
+
+    @Test
+    void discoveredNodesRestoreTheConfiguredBackup() throws IOException {
+        Path backup = Files.write(directory.resolve("backup"), backupOfOneTransfer());
+        Path addresses =
+                Files.write(directory.resolve("peers"), List.of(ports.address(0), ports.address(1), ports.address(2)));
+        for (int number : new int[] {2, 1, 3}) {
+            start(member("new", number)
+                    .peers("")
+                    .property("muster.discovery.file", addresses.toString())
+                    .property("muster.bootstrap.expect", "3")
+                    .property("muster.restore.from", backup.toString()));
+        }
+        assertRestored();
+    }
+
+    @Test
+    void aConfiguredBackupMustBeIntactOnlyUntilTheNodeHasData() throws IOException {
+        byte[] backup = backupOfOneTransfer();
+        Path file = directory.resolve("backup");
+        Supplier<MusterNode> node = () -> start(alone("new").property("muster.restore.from", file.toString()));
+        assertFails(BackupException.Reason.FAILED, "muster.restore.from: " + file + " cannot be read", node::get);
+        Files.write(file, Arrays.copyOf(backup, backup.length - 1));
+        assertFails(BackupException.Reason.DAMAGED, "muster.restore.from: " + file, node::get);
+
+        Files.write(file, backup);
+        assertEquals(2, transfer(node.get(), "default", 2));
+        stop();
+        Files.delete(file);
+        assertEquals(3, transfer(node.get(), "default", 3));
+    }
+
+    @Test
+    void anInterruptedRestoreOfAConfiguredBackupIsNeverTakenForData() throws IOException {
+        Path file = Files.write(directory.resolve("backup"), backupOfOneTransfer());
+        Storage failing = new Storage() {
+            @Override
+            public Optional<SnapshotStore> snapshots(LogOwner owner, Path data) {
+                throw new UncheckedIOException(new IOException("planted"));
+            }
+        };
+        Supplier<MusterNode.Builder> node = () -> alone("new").property("muster.restore.from", file.toString());
+        assertFails(
+                BackupException.Reason.FAILED, "planted", () -> start(node.get().storage(failing)));
+        assertFails(BackupException.Reason.REFUSED, "interrupted restore", () -> start(alone("new")));
+        assertEquals(2, transfer(start(node.get()), "default", 2));
     }
 
     @Test

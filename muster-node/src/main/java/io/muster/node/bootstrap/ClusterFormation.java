@@ -90,8 +90,7 @@ public final class ClusterFormation implements StartupPhase {
         this.discovery = discovery;
         Set<PeerAddress> bare = new LinkedHashSet<>();
         // A restore needs the answers of named peers too. Only a restore brings a fully named list here.
-        boolean asksAll =
-                door.offers() || InitialVoters.allNamed(config);
+        boolean asksAll = door.offers() || InitialVoters.allNamed(config);
         for (MusterConfig.Peer peer : config.peers().list()) {
             if (peer.id() == null || joins || (asksAll && !config.node().id().equals(peer.id()))) {
                 bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
@@ -152,7 +151,11 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     private List<String> restoring() {
-        return heard.values().stream().filter(Answer::restores).map(Answer::id).sorted().toList();
+        return heard.values().stream()
+                .filter(Answer::restores)
+                .map(Answer::id)
+                .sorted()
+                .toList();
     }
 
     /** Returns whether all nodes that may form the cluster have answered. */
@@ -233,7 +236,8 @@ public final class ClusterFormation implements StartupPhase {
         if (listed.contains(address)) {
             boolean founds = !who.passport().wish().joins();
             int counts = founds && !who.cluster().known() ? who.passport().voters() : 0;
-            Answer before = heard.put(address, new Answer(who.nodeId(), founds, counts, RestoreOffer.of(who) != null, now));
+            Answer before =
+                    heard.put(address, new Answer(who.nodeId(), founds, counts, RestoreOffer.of(who) != null, now));
             changedAt = before == null ? now : changedAt;
         }
         if (who.cluster().known()) {

@@ -116,7 +116,8 @@ public final class RestoreFormation implements StartupPhase {
     }
 
     private List<String> different() {
-        return select(peer -> !peer.getValue().sha256().equals(backup.description().sha256()));
+        return select(
+                peer -> !peer.getValue().sha256().equals(backup.description().sha256()));
     }
 
     private List<String> preferred() {

@@ -1,26 +1,26 @@
 package io.muster.node.bootstrap;
 
-import java.util.function.Supplier;
-import java.util.HexFormat;
-import java.lang.System.Logger.Level;
-import java.lang.System.Logger;
-import io.muster.node.storage.StagedBackup;
-import io.muster.node.env.NodeLogger;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.InitialVoters;
+import io.muster.node.storage.StagedBackup;
 import io.muster.wire.ClusterId;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
  * The rules by which the nodes of one peer list agree on a cluster that is restored from a backup.
  *
- * <p>Its id shares the high half with the id that the same peers compute for an empty cluster, and its low
- * half has 32 bits of the backup's checksum and 32 random bits. An empty node therefore recognizes it in a handshake and joins it. Its members reject the empty cluster as
- * abandoned, which makes that cluster's nodes unready.
+ * <p>Its id shares the high half with the id that the same peers compute for an empty cluster. An empty node therefore
+ * recognizes it in a handshake and joins it. Its members reject the empty cluster as abandoned, which makes that
+ * cluster's nodes unready. The low half has 32 bits of the backup's checksum and 32 random bits.
  *
  * @param voters the ids in {@code muster.peers}, and this node's
  */
@@ -64,7 +64,8 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
         if (own.known() && backup.isConfigured() && !isFrom(backup, own)) {
             throw refused(backup, "the directory holds a part of another backup. Empty it");
         }
-        boolean first = allNamed() && voters.ids().values().iterator().next().equals(config.node().id());
+        boolean first = allNamed()
+                && voters.ids().values().iterator().next().equals(config.node().id());
         boolean restores = backup.isInterrupted()
                 || (allNamed() && voters.ids().size() == 1)
                 || (first && mayRestore() && !backup.isConfigured());
@@ -113,11 +114,15 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
      */
     void checkJoin(StagedBackup backup, ClusterId running) {
         if (isFrom(backup, running)) {
-            LOG.log(Level.INFO, () -> "node " + config.node().id() + " joins the cluster that was restored from the " + backup.description());
+            LOG.log(
+                    Level.INFO,
+                    () -> "node " + config.node().id() + " joins the cluster that was restored from the "
+                            + backup.description());
         } else if (backup.isConfigured()) {
             LOG.log(
                     Level.WARNING,
-                    () -> "MUSTER-0754 muster.restore.from: " + backup.file() + " is not restored, because the peers run"
+                    () -> "MUSTER-0754 muster.restore.from: " + backup.file()
+                            + " is not restored, because the peers run"
                             + " a cluster that did not begin with this backup. This node joins it. To restore, stop all"
                             + " nodes and empty their data directories; otherwise remove the key");
         } else {

@@ -1,19 +1,19 @@
 package io.muster.node.loop;
 
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import io.muster.raft.Membership;
-import io.muster.node.write.SessionOpener;
-import io.muster.node.write.BulkCompatibility;
-import io.muster.node.write.CommandCompatibility;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.write.BulkCompatibility;
+import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.SessionOpener;
+import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The dependencies of one group's components.
@@ -46,7 +46,8 @@ public record GroupContext(
         int spreadTicks) {
     /** Returns the check whether all members can apply a command. */
     CommandCompatibility compatibility(Supplier<Membership> members) {
-        return new CommandCompatibility(node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));
+        return new CommandCompatibility(
+                node, state.handler(), new BulkCompatibility(node, members, state::hasAppliedBulk));
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

@@ -1,6 +1,5 @@
 package io.muster.node.loop;
 
-import io.muster.node.state.Capture;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
@@ -17,9 +16,9 @@ import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
+import io.muster.node.state.Capture;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.LogTask;
-import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.ForwardedWriteReplies;
 import io.muster.node.write.ProposalBatcher;
@@ -41,7 +40,6 @@ import io.muster.raft.Write;
 import io.muster.wire.Call;
 import io.muster.wire.DirectCall;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
@@ -104,7 +102,8 @@ public final class GroupDriver {
             coordinator.ignorePriority();
         }
         SessionOpener keeper = groupContext.sessionOpener(this::knownCommit);
-        CommandCompatibility versions = groupContext.compatibility(() -> snapshot().status().membership());
+        CommandCompatibility versions =
+                groupContext.compatibility(() -> snapshot().status().membership());
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),

@@ -1,13 +1,12 @@
 package io.muster.node.state;
 
-import java.util.Arrays;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Waiter;
 import io.muster.raft.Entry;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A task from the event loop for an applier. Tasks run in order. */

@@ -1,6 +1,5 @@
 package io.muster.node.state;
 
-import java.util.Objects;
 import io.muster.MusterConfig;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Mailbox;
@@ -17,8 +16,7 @@ import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -188,7 +186,8 @@ public final class SnapshotScheduler {
         while (!unsent.isEmpty() && snapshotWorker.offer(unsent.getFirst())) {
             unsent.removeFirst();
         }
-        while (unsent.isEmpty() && !gone.isEmpty()
+        while (unsent.isEmpty()
+                && !gone.isEmpty()
                 && snapshotWorker.offer(new SnapshotTask.Forget(gone.getFirst().group, gone.getFirst().then))) {
             gone.removeFirst();
         }

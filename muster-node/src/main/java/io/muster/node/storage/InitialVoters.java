@@ -1,6 +1,5 @@
 package io.muster.node.storage;
 
-import java.util.stream.Stream;
 import io.muster.MusterConfig;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The ids of the voters that bootstrap a cluster.

@@ -1,9 +1,8 @@
 package io.muster.node.storage;
 
-import java.util.stream.Stream;
-import io.muster.ConfigKeys;
 import io.muster.Backup;
 import io.muster.BackupException;
+import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
@@ -48,6 +47,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +96,8 @@ public final class StagedBackup {
 
     /** Copies a backup into a directory while verifying it. A failure removes whatever was created. */
     static Backup stage(Path directory, InputStream in) {
-        for (String name : List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING, INCOMPLETE)) {
+        for (String name :
+                List.of(IdentityFile.NAME, NodeMetadataFile.NAME, "log", "snap", STAGED, UNPACKING, INCOMPLETE)) {
             if (Files.exists(directory.resolve(name))) {
                 throw refused(directory + " is not empty, it contains " + name
                         + ": stop the node and move its data away, or name another directory");
@@ -186,11 +187,12 @@ public final class StagedBackup {
                             + (source.configured ? ", or remove the key to start without it" : ""),
                     e);
         } catch (BackupException e) {
-            throw new BackupException(e.reason(), where + ": " + String.valueOf(e.getMessage()).replace(e.code() + " ", ""), e);
+            throw new BackupException(
+                    e.reason(), where + ": " + String.valueOf(e.getMessage()).replace(e.code() + " ", ""), e);
         }
         if (backup.groups().stream().noneMatch(part -> groups.contains(part.id()))) {
-            throw refused(
-                    "the application has none of the groups in the " + backup + ": restore a backup of this application");
+            throw refused("the application has none of the groups in the " + backup
+                    + ": restore a backup of this application");
         }
         return backup;
     }

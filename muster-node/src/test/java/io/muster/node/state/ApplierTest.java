@@ -86,6 +86,42 @@ class ApplierTest {
         return indexes;
     }
 
+    private Capture capture() {
+        Capture capture = new Capture();
+        applier.tasks().offer(new ApplyTask.Snapshot(1, state, capture));
+        applier.doWork(0);
+        return capture;
+    }
+
+    @Test
+    void aCaptureSavesTheStateAtItsIndexInTheMiddleOfABatch() {
+        capture().at(3);
+        apply(1, 5);
+        applier.doWork(0);
+
+        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written.commit());
+        assertEquals(List.of(new SnapshotMark(new EntryId(3, 1), Payload.EMPTY)), store.marks(1));
+        assertEquals(5, state.applied());
+    }
+
+    @Test
+    void aCaptureIsMissedIfTheStateHasPassedItsIndex() {
+        Capture capture = capture();
+        apply(1, 5);
+        applier.doWork(0);
+        capture.at(3);
+        applier.doWork(0);
+        assertEquals(false, capture.stored().getNow(true));
+    }
+
+    @Test
+    void aCaptureWithoutAnIndexLapses() {
+        Capture capture = capture();
+        assertEquals(true, capture.ready().getNow(false));
+        applier.doWork(Captures.LAPSE.toNanos());
+        assertEquals(false, capture.stored().getNow(true));
+    }
+
     /** Guards against: a slow applier fails on the replaced snapshot and halts the node. */
     @Test
     void aSnapshotWhosePlaceALaterOneHasTakenIsNotMissed() throws IOException {

@@ -1,13 +1,12 @@
 package io.muster.service.management.internal;
 
-import java.util.Arrays;
-import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.Host;
 import io.muster.service.Services;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -17,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Streams one backup without a temporary file.
  *
  * <p>The backup runs on its own thread and stops at its first byte, so that a failure of the snapshots still becomes an
- * HTTP status. It hands its chunks to the thread of the response. A client that stops reading therefore blocks only that
- * thread, and the backup can give up its slot and its snapshots.
+ * HTTP status. It hands its chunks to the thread of the response. A client that stops reading therefore blocks only
+ * that thread, and the backup can give up its slot and its snapshots.
  */
 final class BackupDownload extends OutputStream {
     /** The longest time without progress. */

@@ -1,19 +1,12 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.Backup;
-import io.muster.CommandTimeoutException;
-import io.muster.ServiceException;
-import io.muster.service.internal.Waits;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Implements {@link Sharding}. */
 final class ShardOperations implements Sharding {
