@@ -14,6 +14,7 @@ import java.util.Map;
 public final class SimRecovery {
     private final SimWorld world;
     private Map<String, String> keys = Map.of();
+    private boolean forced;
 
     /**
      * Changes nothing yet.
@@ -29,6 +30,11 @@ public final class SimRecovery {
         return keys;
     }
 
+    /** {@return whether the present cluster was forced, so that all nodes must join and know all addresses} */
+    public boolean isForced() {
+        return forced;
+    }
+
     /**
      * Crashes and wipes all nodes, and configures a backup for their next starts.
      *
@@ -38,6 +44,7 @@ public final class SimRecovery {
         world.nodes().forEach(SimRecovery::lose);
         world.groups().forEach(SimGroup::rewind);
         keys = Map.of("muster.restore.from", backup.toString());
+        forced = false;
     }
 
     /**
@@ -53,7 +60,8 @@ public final class SimRecovery {
                 .goOn(Storage.STANDARD, Path.of(survivor.name()));
         world.nodes().stream().filter(node -> node.index() != survivor.index()).forEach(SimRecovery::lose);
         world.groups().forEach(SimGroup::rewind);
-        keys = Map.of("muster.bootstrap.join", "true");
+        keys = Map.of();
+        forced = true;
     }
 
     private static void lose(SimNode node) {
