@@ -4,8 +4,10 @@ import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -92,6 +94,19 @@ final class IdempotencyKeys {
         keys.put(kept.key, kept);
         order.put(kept.stored.index(), kept);
         bytes += kept.bytes();
+    }
+
+    /** Extends the window of every key. */
+    void extend(long millis) {
+        List<Kept> all = new ArrayList<>();
+        for (Kept oldest = order.first(); oldest != null; oldest = order.first()) {
+            all.add(oldest);
+            removeOldest();
+        }
+        for (Kept kept : all) {
+            long expiresAt = kept.expiresAt + Math.min(millis, Long.MAX_VALUE - kept.expiresAt);
+            add(new Kept(kept.key, kept.hash, expiresAt, kept.stored));
+        }
     }
 
     /** Drops keys whose window is over, from the oldest up to the first that must stay. */

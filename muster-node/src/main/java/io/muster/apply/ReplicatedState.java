@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
 import io.muster.codec.Packer;
@@ -191,7 +192,7 @@ public final class ReplicatedState {
             outcome = switch (entry.kind()) {
                 case COMMAND -> applyCommand(entry);
                 case SESSION -> applySession(entry);
-                case NOOP, CONFIG -> Applied.of(entry.index(), entry.term(), Applied.Kind.NOTHING);
+                case NOOP, CONFIG -> applyInternal(entry);
             };
         } catch (Throwable e) {
             // Also an Error: memory or linkage of this replica is no result, and the next entry must not be tried.
@@ -203,6 +204,19 @@ public final class ReplicatedState {
         applied = entry.index();
         fold(entry, outcome);
         return outcome;
+    }
+
+    /**
+     * The time that a recovery skips does not count against the window of a key, because work that was in flight is
+     * repeated with its keys. The entry of a recovery is the only one of its term.
+     */
+    private Applied applyInternal(Entry entry) {
+        long recovery = ApplyContext.recoveryOf(entry.term());
+        long skipped = recovery * 1000 - logMillis;
+        if (recovery > ApplyContext.recoveryOf(entry.term() - 1) && skipped > 0) {
+            keys.extend(skipped);
+        }
+        return Applied.of(entry.index(), entry.term(), Applied.Kind.NOTHING);
     }
 
     private Applied applySession(Entry entry) {

@@ -159,7 +159,8 @@ public final class SimNodes implements AutoCloseable {
         Map<String, String> keys = new TreeMap<>(properties);
         keys.putAll(ofNode.apply(id));
         keys.putAll(recovery.keys());
-        MusterNode node = PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : founders, keys, groups.apply(id));
+        MusterNode node =
+                PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : founders, keys, groups.apply(id));
         started.put(id, node);
         onStart.accept(node);
     }

@@ -10,8 +10,6 @@ import java.util.SplittableRandom;
 
 /** Takes backups through random nodes while the load and the faults run. They may overlap, and faults may end them. */
 final class Backups {
-    static final List<String> OUTCOMES = List.of("backup: written", "backup: failed");
-
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final MixedCluster cluster;

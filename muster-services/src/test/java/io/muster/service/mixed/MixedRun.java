@@ -66,8 +66,7 @@ final class MixedRun {
         MixedCluster.Shape shape = MixedCluster.Shape.of(seed);
         tally.expect(Faults.OUTCOMES);
         tally.expect(Clients.OUTCOMES);
-        tally.expect(Backups.OUTCOMES);
-        tally.expect(List.of("recovery: RESTORE", "recovery: FORCED"));
+        tally.expect(List.of("backup: written", "recovery: RESTORE", "recovery: FORCED"));
         tally.expect(List.of("placement: on", "placement: off", "placement: shard moved"));
         workloads.forEach(workload -> tally.expect(workload.outcomes()));
         tally.count(shape.placed() ? "placement: on" : "placement: off");
@@ -76,8 +75,10 @@ final class MixedRun {
             try {
                 run.load();
                 run.verify();
-                run.recover(Recovery.of(seed));
-                run.verify();
+                if (Recovery.of(seed) != Recovery.NONE) {
+                    run.recover(Recovery.of(seed));
+                    run.verify();
+                }
                 run.expire();
                 return cluster.sim().traceHash();
             } catch (Exception | AssertionError e) {

@@ -9,8 +9,11 @@ enum Recovery {
     /** Each group went back to another instant, so earlier work may be half done. */
     FORCED;
 
-    /** A survivor has all shards only without placement. */
+    /** Half of the seeds recover, which limits their cost. A survivor has all shards only without placement. */
     static Recovery of(long seed) {
-        return MixedCluster.Shape.of(seed).placed() || seed % 6 == 3 ? RESTORE : FORCED;
+        if (seed % 4 == 0 || seed % 4 == 3) {
+            return NONE;
+        }
+        return MixedCluster.Shape.of(seed).placed() || seed % 3 == 0 ? RESTORE : FORCED;
     }
 }

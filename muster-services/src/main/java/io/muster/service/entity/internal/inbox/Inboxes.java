@@ -299,7 +299,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                 queue(id, message.call(), position, message.failures(), message.failure(), context);
             }
         }
-        replies.tick(context.entry().time());
+        replies.tick(context.entry().time(), context.entry().recovery() * 1000 + context.keyWindow());
     }
 
     /** Returns the first message of an inbox that is not running, or null. In order, a back-off holds up the rest. */

@@ -5,7 +5,7 @@ import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
 import io.muster.service.sharding.internal.PartTables;
 import java.time.Instant;
-import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -93,17 +93,25 @@ public final class Replies {
         }
     }
 
-    void tick(Instant now) {
+    /** Keeps the replies to keys until a time, because a recovery extends the windows of their keys. */
+    void tick(Instant now, long keyedUntil) {
         if (sweep.takeDue(now, 1).isEmpty()) {
             return;
         }
-        for (TreeSet<Expiry> queue : List.of(brief, keyed)) {
-            for (int i = 0; i < PER_SWEEP && !queue.isEmpty() && queue.first().until() <= now.toEpochMilli(); i++) {
-                rows.remove(queue.first().id());
-            }
-            if (!queue.isEmpty()) {
-                sweepAfter(queue.first().until());
-            }
+        sweep(brief, now.toEpochMilli(), 0);
+        sweep(keyed, now.toEpochMilli(), keyedUntil);
+    }
+
+    private void sweep(SortedSet<Expiry> queue, long now, long notBefore) {
+        for (int i = 0;
+                i < PER_SWEEP
+                        && !queue.isEmpty()
+                        && Math.max(notBefore, queue.first().until()) <= now;
+                i++) {
+            rows.remove(queue.first().id());
+        }
+        if (!queue.isEmpty()) {
+            sweepAfter(Math.max(notBefore, queue.first().until()));
         }
     }
 }
