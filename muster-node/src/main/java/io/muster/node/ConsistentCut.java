@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Finds the commit indexes that all groups had at one instant, and requests their snapshots at these indexes.
@@ -37,27 +39,29 @@ final class ConsistentCut {
         // Everything that can take long comes before the pause.
         await(forAll(GroupSnapshot::prepare), call.now() + call.remaining().toNanos());
         if (groups.size() == 1) {
-            var unused = groups.getFirst().capture(Capture.CURRENT);
+            var unused = forAll(group -> group.capture(Capture.CURRENT));
             return;
         }
         long end = call.now() + pause.toNanos();
         members.pause(attempt, pause, outdated);
         try {
-            var indexes = stableIndexes(pause, end).iterator();
+            var indexes = stableIndexes(() -> commitIndexes(pause, end), () -> end - call.now() <= 0)
+                    .iterator();
             await(forAll(group -> group.capture(indexes.next())), end);
         } finally {
             members.pause(attempt, Duration.ZERO, outdated);
         }
     }
 
-    private List<Long> stableIndexes(Duration timeout, long end) {
-        List<Long> previous = commitIndexes(timeout, end);
+    /** Returns the first result that two consecutive rounds have. */
+    static List<Long> stableIndexes(Supplier<List<Long>> round, BooleanSupplier late) {
+        List<Long> previous = round.get();
         while (true) {
-            List<Long> next = commitIndexes(timeout, end);
+            List<Long> next = round.get();
             if (next.equals(previous)) {
                 return next;
             }
-            if (end - call.now() <= 0) {
+            if (late.getAsBoolean()) {
                 throw new BackupCall.RetryException("writes had not paused in all groups");
             }
             previous = next;

@@ -1,0 +1,25 @@
+package io.muster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rule that keeps a backup consistent when a leader does not pause. */
+class ConsistentCutTest {
+    private final Iterator<List<Long>> rounds = List.of(
+                    List.of(4L, 7L), List.of(5L, 7L), List.of(5L, 8L), List.of(5L, 8L), List.of(6L, 8L))
+            .iterator();
+
+    @Test
+    void theCutIsTheFirstRoundThatTheNextOneConfirms() {
+        assertEquals(List.of(5L, 8L), ConsistentCut.stableIndexes(rounds::next, () -> false));
+    }
+
+    @Test
+    void anUnconfirmedRoundIsNeverUsed() {
+        assertThrows(BackupCall.RetryException.class, () -> ConsistentCut.stableIndexes(rounds::next, () -> true));
+    }
+}
