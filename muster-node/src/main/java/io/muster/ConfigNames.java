@@ -98,13 +98,15 @@ final class ConfigNames {
     private ConfigKeys.@Nullable Key meantSecurityKey(String bare) {
         List<String> words = words(bare);
         String letters = String.join("", words);
+        if (words.isEmpty()
+                || !(letters.startsWith("muster") || corrected(words.getFirst()).equals("muster"))) {
+            return null;
+        }
         ConfigKeys.Key near = meant(words);
         if (near != null && (bare.equals(variable(near)) || values.lookup(near.name()) != null)) {
             return null;
         }
-        if (near != null
-                && SecurityKeys.ALL.contains(near)
-                && (letters.startsWith("muster") || corrected(words.getFirst()).equals("muster"))) {
+        if (near != null && SecurityKeys.ALL.contains(near)) {
             return near;
         }
         String corrected = words.stream().map(ConfigNames::corrected).collect(Collectors.joining());

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.LongStream;
@@ -47,17 +48,26 @@ class MixedRunTest {
         return MixedRun.run(seed, MixedRun.workloads(Keys.SENT, tally), tally);
     }
 
+    private static void runUnlessManyFailed(long seed, Tally tally, List<AssertionError> failures) {
+        try {
+            if (failures.size() < 5) {
+                System.out.printf("mixed run: seed %d has the trace %016x%n", seed, run(seed, tally));
+            }
+        } catch (Throwable e) {
+            System.out.println("mixed run: " + e.getMessage());
+            failures.add(e instanceof AssertionError failure ? failure : new AssertionError("seed " + seed, e));
+        }
+    }
+
     @Test
     void allServicesKeepTheirPromisesUnderFaults() {
         Tally tally = new Tally();
         long[] seeds = seeds();
-        List<AssertionError> failures = new ArrayList<>();
-        for (int i = 0; i < seeds.length && failures.size() < 5; i++) {
-            try {
-                System.out.printf("mixed run: seed %d has the trace %016x%n", seeds[i], run(seeds[i], tally));
-            } catch (AssertionError e) {
-                System.out.println("mixed run: " + e.getMessage());
-                failures.add(e);
+        List<AssertionError> failures = new CopyOnWriteArrayList<>();
+        // A simulation runs one thread at a time, so a long range needs several at once to use the machine.
+        try (var threads = Executors.newFixedThreadPool(seeds.length < SEEDS_FOR_ALL_OUTCOMES ? 1 : 2)) {
+            for (long seed : seeds) {
+                threads.execute(() -> runUnlessManyFailed(seed, tally, failures));
             }
         }
         System.out.println("mixed run: " + tally);

@@ -4,26 +4,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts faults and outcomes, to show that the seeds exercise what they claim to. */
+/** Counts faults and outcomes, to show that the seeds exercise what they claim to. Thread-safe. */
 final class Tally {
     private final Map<String, Integer> counts = new TreeMap<>();
 
     /** Declares events that must occur. */
-    void expect(List<String> events) {
+    synchronized void expect(List<String> events) {
         events.forEach(event -> counts.putIfAbsent(event, 0));
     }
 
-    void count(String event) {
+    synchronized void count(String event) {
         counts.merge(event, 1, Integer::sum);
     }
 
     /** Returns the expected events that have not occurred. */
-    List<String> missing() {
+    synchronized List<String> missing() {
         return counts.keySet().stream().filter(event -> counts.get(event) == 0).toList();
     }
 
     @Override
-    public String toString() {
+    public synchronized String toString() {
         return counts.toString();
     }
 }
