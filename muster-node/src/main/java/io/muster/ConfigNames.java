@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -35,6 +36,10 @@ final class ConfigNames {
 
     private static final String FILLERS =
             "(cluster|node|peer|shared|secondary|private|key|ca|pem|file|path|password|token|mode|enabled?|required)*";
+    /** The words of each key, which every unknown name is compared with. */
+    private static final Map<String, List<String>> KEY_WORDS = ConfigKeys.all().stream()
+            .collect(Collectors.toUnmodifiableMap(ConfigKeys.Key::name, key -> words(key.name())));
+
     private static final Pattern OTHER_WORDS_FOR_SECURITY = Pattern.compile("muster" + FILLERS
             + "((secrets?|m?tls|ssl|auth(entication)?|security|psk|(key|trust)store|cert(ificate)?s?)" + FILLERS
             + ")+");
@@ -188,7 +193,7 @@ final class ConfigNames {
         ConfigKeys.Key found = null;
         int best = slips(String.join("_", words)) + 1;
         for (ConfigKeys.Key key : ConfigKeys.all()) {
-            int distance = distance(letters, String.join("", words(key.name())));
+            int distance = distance(letters, String.join("", KEY_WORDS.getOrDefault(key.name(), List.of())));
             if (distance < best) {
                 best = distance;
                 found = key;
@@ -204,7 +209,7 @@ final class ConfigNames {
             return StorageKeys.DATA_DIR;
         }
         return ConfigKeys.all().stream()
-                .filter(key -> resembles(words, words(key.name())))
+                .filter(key -> resembles(words, KEY_WORDS.getOrDefault(key.name(), List.of())))
                 .findFirst()
                 .orElse(null);
     }
