@@ -79,6 +79,16 @@ public interface CommandHandler {
     default void opened(long lastIndex, long lastTerm) {}
 
     /**
+     * Tells whether a backup waits for a snapshot of this replica. Called by the applier, also without a change.
+     *
+     * <p>A backup saves all groups as of an instant that follows the first call with true, but takes the snapshots
+     * later. A handler that discards saved data because of another group's progress must keep that data meanwhile.
+     *
+     * @param pending false once the state has been frozen or saved, or the backup has given up
+     */
+    default void backupPending(boolean pending) {}
+
+    /**
      * Validates submitted bytes before they enter the log. Called concurrently on the callers' threads.
      *
      * @param command the encoded command

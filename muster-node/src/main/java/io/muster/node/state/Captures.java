@@ -41,11 +41,15 @@ final class Captures {
     void add(ApplyTask.Snapshot task, long now) {
         groups.computeIfAbsent(task.group, group -> new ArrayList<>()).add(new Open(task, now));
         scheduler.reserve(task.group, task.state, true, now);
+        task.state.handler().backupPending(true);
     }
 
     /** Fails the captures of a group that is deleted or has left this node. */
     void forget(int group) {
-        groups.getOrDefault(group, List.of()).forEach(open -> open.capture.miss());
+        for (Open open : groups.getOrDefault(group, List.of())) {
+            open.capture.miss();
+            open.task.state.handler().backupPending(false);
+        }
         groups.remove(group);
     }
 
@@ -91,6 +95,7 @@ final class Captures {
                 all.remove(open);
             }
         }
+        any.state.handler().backupPending(all.stream().anyMatch(open -> !open.started));
         if (all.isEmpty()) {
             scheduler.reserve(any.group, any.state, false, now);
         }

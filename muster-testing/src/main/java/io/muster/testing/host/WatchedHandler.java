@@ -107,6 +107,11 @@ final class WatchedHandler implements CommandHandler {
     }
 
     @Override
+    public void backupPending(boolean pending) {
+        replica.backupPending(pending);
+    }
+
+    @Override
     public void opened(long lastIndex, long lastTerm) {
         replica.opened(lastIndex, lastTerm);
     }

@@ -166,6 +166,12 @@ public final class ChangeSource implements CommandHandler {
     }
 
     @Override
+    public void backupPending(boolean pending) {
+        outbox.retain(pending);
+        handler.backupPending(pending);
+    }
+
+    @Override
     public Set<Integer> commands() {
         return handler.commands();
     }

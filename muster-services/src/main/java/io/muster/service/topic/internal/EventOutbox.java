@@ -35,6 +35,18 @@ final class EventOutbox {
             new TreeMap<>(Comparator.comparing(Target::topic).thenComparing(Target::type));
     private volatile long bytes;
 
+    // The events that were removed while a backup waits. Its copy of the topics may lack them.
+    private final List<Saved> retained = new ArrayList<>();
+    private boolean retaining;
+
+    /** Starts or stops to keep removed events for {@link #copy}. */
+    synchronized void retain(boolean wanted) {
+        retaining = wanted;
+        if (!wanted) {
+            retained.clear();
+        }
+    }
+
     synchronized void add(Target target, Event event) {
         ArrayDeque<Event> queue = queues.computeIfAbsent(target, unused -> new ArrayDeque<>());
         // The repair of a diverged replica applies entries again.
@@ -60,7 +72,11 @@ final class EventOutbox {
     synchronized List<Event> after(Target target, EventPosition relayed) {
         ArrayDeque<Event> queue = Objects.requireNonNullElseGet(queues.get(target), ArrayDeque::new);
         while (!queue.isEmpty() && queue.getFirst().position().compareTo(relayed) <= 0) {
-            bytes -= size(queue.remove());
+            Event removed = queue.remove();
+            bytes -= size(removed);
+            if (retaining) {
+                retained.add(new Saved(target, removed));
+            }
         }
         if (queue.isEmpty()) {
             queues.remove(target);
@@ -78,7 +94,7 @@ final class EventOutbox {
     }
 
     synchronized List<Saved> copy() {
-        List<Saved> all = new ArrayList<>();
+        List<Saved> all = new ArrayList<>(retained);
         queues.forEach((target, queue) -> queue.forEach(event -> all.add(new Saved(target, event))));
         return all;
     }
