@@ -84,7 +84,7 @@ final class BackupCall {
     <T> T shielded(Supplier<T> access) {
         Thread caller = Thread.currentThread();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(
-                access, task -> parts.environment().run("muster-backup", () -> {
+                access, task -> parts.environment().runFileTask("muster-backup", () -> {
                     task.run();
                     LockSupport.unpark(caller);
                 }));

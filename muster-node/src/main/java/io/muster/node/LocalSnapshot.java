@@ -5,6 +5,7 @@ import io.muster.BackupException;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.Request;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
 import io.muster.raft.EntryId;
@@ -67,7 +68,7 @@ final class LocalSnapshot implements GroupSnapshot {
                 group.driver().id(),
                 ReadCall.Need.COMMIT_INDEX,
                 0,
-                new CallFuture<>(call.parts().environment()),
+                SystemThreads.asSystem(() -> new CallFuture<>(call.parts().environment())),
                 call.now() + timeout.toNanos());
         call.offer(read);
         return read.mayRun.thenApply(confirmed -> read.commitIndex);

@@ -5,6 +5,7 @@ import io.muster.BackupException;
 import io.muster.CallInterruptedException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.node.env.SystemThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class RemoteSnapshots {
 
     private CompletableFuture<byte[]> send(
             String node, BackupRequest request, Duration timeout, Collection<String> outdated) {
-        return requests.send(node, BackupRequest.TOPIC, request.encode(), timeout)
+        return SystemThreads.asSystem(() -> requests.send(node, BackupRequest.TOPIC, request.encode(), timeout))
                 .whenComplete((answer, failure) -> {
                     if (failure != null && hasReason(failure, RequestException.Reason.NOT_SERVED)) {
                         outdated.add(node);

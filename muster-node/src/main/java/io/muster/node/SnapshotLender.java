@@ -1,19 +1,22 @@
 package io.muster.node;
 
 import io.muster.Backup;
+import io.muster.BackupException;
 import io.muster.Host;
 import io.muster.Requests;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Request;
+import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
+import io.muster.spi.Repeater;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /** Answers the {@link BackupRequest}s of other nodes: pauses writes, and lends snapshots of shards. Thread-safe. */
 final class SnapshotLender {
@@ -23,15 +26,19 @@ final class SnapshotLender {
     /** The snapshots of a backup that has read nothing during this time are released. */
     private static final Duration IDLE = Duration.ofMinutes(10);
 
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
     private record Key(long attempt, int group) {}
 
     private static final class Loan {
         final LocalSnapshot snapshot;
         final CompletableFuture<byte[]> description = new CompletableFuture<>();
         final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        volatile boolean used;
+        // The end of the wait for the snapshot, and after that the end of the idle time.
+        volatile long deadline;
 
-        Loan(LocalSnapshot snapshot) {
+        Loan(LocalSnapshot snapshot, long deadline) {
+            this.deadline = deadline;
             this.snapshot = snapshot;
         }
     }
@@ -61,7 +68,7 @@ final class SnapshotLender {
             return CompletableFuture.completedFuture(NOTHING);
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        host.start("muster-backup", () -> {
+        host.system().execute("muster-backup", () -> {
             try {
                 answer(request, answer);
             } catch (RuntimeException e) {
@@ -102,7 +109,7 @@ final class SnapshotLender {
     private void keepAll(long attempt) {
         loans.forEach((key, loan) -> {
             if (key.attempt == attempt) {
-                loan.used = true;
+                loan.deadline = host.nanoTime() + IDLE.toNanos();
             }
         });
     }
@@ -123,14 +130,14 @@ final class SnapshotLender {
         return out.array();
     }
 
-    /** Keeps a snapshot until it is closed or idle. */
+    /** Begins a loan, which holds no thread while it waits. */
     private void lend(Key key, BackupRequest request, CompletableFuture<byte[]> answer) {
         LocalGroup shard = parts.groups().values().stream()
                 .filter(group -> group.driver().id() == key.group)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("this node has no such shard"));
         BackupCall call = new BackupCall(parts, loop, Duration.ofMillis(request.number()));
-        Loan loan = new Loan(new LocalSnapshot(call, shard));
+        Loan loan = new Loan(new LocalSnapshot(call, shard), call.now() + call.remaining().toNanos());
         if (loans.size() >= LOANS_MAX || loans.putIfAbsent(key, loan) != null) {
             throw new IllegalStateException("too many backups are open");
         }
@@ -142,19 +149,39 @@ final class SnapshotLender {
             } else {
                 forward(ready.thenApply(done -> NOTHING), answer);
             }
-            describe(loan, call.remaining());
-            do {
-                loan.used = false;
-            } while (!await(loan.closed, IDLE) && loan.used);
-        } finally {
-            loans.remove(key);
-            loan.snapshot.close();
+        } catch (RuntimeException e) {
+            end(key, loan);
+            throw e;
         }
+        Repeater keeper = host.system().repeater("muster-backup");
+        var unusedStored = loan.snapshot.stored().whenComplete((stored, failure) -> keeper.wake());
+        var unusedClosed = loan.closed.thenRun(keeper::wake);
+        keeper.start(() -> keep(key, loan));
     }
 
-    private void describe(Loan loan, Duration timeout) {
+    /** Describes a snapshot when it is stored, and ends its loan when it is closed or idle. */
+    private Optional<Duration> keep(Key key, Loan loan) {
+        long now = host.nanoTime();
+        boolean late = loan.deadline - now <= 0;
+        if (loan.closed.isDone() || parts.health().isStopping() || (late && loan.description.isDone())) {
+            end(key, loan);
+            return Optional.empty();
+        }
+        if (!loan.description.isDone() && (late || loan.snapshot.stored().isDone())) {
+            loan.deadline = now + IDLE.toNanos();
+            describe(loan);
+        }
+        return Optional.of(PERIOD);
+    }
+
+    private void end(Key key, Loan loan) {
+        loans.remove(key);
+        loan.description.complete(NOTHING);
+        release(loan);
+    }
+
+    private static void describe(Loan loan) {
         try {
-            await(CompletableFuture.anyOf(loan.snapshot.stored(), loan.closed), timeout);
             Backup.Part part = loan.snapshot.poll();
             if (part != null) {
                 loan.description.complete(encode(part.index(), part.term(), part.bytes()));
@@ -166,18 +193,14 @@ final class SnapshotLender {
         } catch (RuntimeException e) {
             loan.description.completeExceptionally(e);
         }
-        loan.snapshot.close();
+        release(loan);
     }
 
-    /** Returns false at the timeout. */
-    private boolean await(CompletableFuture<?> future, Duration timeout) {
+    private static void release(Loan loan) {
         try {
-            host.await(future, timeout);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (InterruptedException | ExecutionException e) {
-            return true;
+            loan.snapshot.close();
+        } catch (BackupException e) {
+            System.getLogger(NodeLogger.NAME).log(Level.WARNING, "a lent snapshot was not closed", e);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
+import io.muster.Backup;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
@@ -17,6 +18,8 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.BusyCarriers;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +46,7 @@ class StarvationTest {
             .port(0)
             .property("muster.data.dir", "memory:")
             .group("default", counter)
+            .group("second", new Counter())
             .start();
 
     private final Group group = node.group("default");
@@ -111,6 +115,43 @@ class StarvationTest {
             assertTrue(starved.isAlive());
         }
         assertEquals(1L, held.get(10, SECONDS));
+    }
+
+    @Test
+    void aBackupNeedsNoCarrier() throws Exception {
+        group.write(1L, TIMEOUT);
+        node.group("second").write(1L, TIMEOUT);
+        try (BusyCarriers busy = new BusyCarriers()) {
+            CompletableFuture<Backup> backup = CompletableFuture.supplyAsync(
+                    () -> node.administration().backup(OutputStream.nullOutputStream(), TIMEOUT),
+                    Thread.ofPlatform().daemon()::start);
+            assertEquals(2, backup.get(10, SECONDS).groups().size());
+        }
+    }
+
+    @Test
+    void lendingASnapshotNeedsNoCarrier() throws Exception {
+        group.write(1L, TIMEOUT);
+        int id = node.administration()
+                .backup(OutputStream.nullOutputStream(), TIMEOUT)
+                .groups()
+                .getFirst()
+                .id();
+        try (BusyCarriers busy = new BusyCarriers()) {
+            ask(BackupRequest.PREPARE, id, TIMEOUT.toMillis());
+            long index = ask(BackupRequest.COMMIT_INDEX, id, TIMEOUT.toMillis()).getLong();
+            ask(BackupRequest.CAPTURE, id, index);
+            ByteBuffer described = ask(BackupRequest.DESCRIBE, id, 0);
+            assertEquals(index, described.getLong(0));
+            assertEquals(described.getLong(16), ask(BackupRequest.READ, id, 0).remaining());
+            ask(BackupRequest.CLOSE, id, 0);
+        }
+    }
+
+    private ByteBuffer ask(byte operation, int id, long number) throws Exception {
+        byte[] body = new BackupRequest(operation, 1, id, number).encode();
+        return ByteBuffer.wrap(system.withCallbacks(() -> node.requests().send("n1", BackupRequest.TOPIC, body, TIMEOUT))
+                .get(10, SECONDS));
     }
 
     private long read() {

@@ -54,7 +54,7 @@ final class BackupDownload extends OutputStream {
         if (!busy.compareAndSet(false, true)) {
             throw new Rejection(429, "this node is already sending a backup: wait for its end, or ask another node");
         }
-        Thread thread = download.host.start("muster-backup", () -> download.run(services, timeout, busy));
+        Thread thread = download.host.system().start("muster-backup", () -> download.run(services, timeout, busy));
         try {
             download.await(download.consumed, timeout.plus(STALL));
         } catch (IOException e) {
