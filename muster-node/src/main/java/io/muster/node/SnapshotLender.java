@@ -137,7 +137,8 @@ final class SnapshotLender {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("this node has no such shard"));
         BackupCall call = new BackupCall(parts, loop, Duration.ofMillis(request.number()));
-        Loan loan = new Loan(new LocalSnapshot(call, shard), call.now() + call.remaining().toNanos());
+        Loan loan = new Loan(
+                new LocalSnapshot(call, shard), call.now() + call.remaining().toNanos());
         if (loans.size() >= LOANS_MAX || loans.putIfAbsent(key, loan) != null) {
             throw new IllegalStateException("too many backups are open");
         }

@@ -150,8 +150,9 @@ class StarvationTest {
 
     private ByteBuffer ask(byte operation, int id, long number) throws Exception {
         byte[] body = new BackupRequest(operation, 1, id, number).encode();
-        return ByteBuffer.wrap(system.withCallbacks(() -> node.requests().send("n1", BackupRequest.TOPIC, body, TIMEOUT))
-                .get(10, SECONDS));
+        return ByteBuffer.wrap(
+                system.withCallbacks(() -> node.requests().send("n1", BackupRequest.TOPIC, body, TIMEOUT))
+                        .get(10, SECONDS));
     }
 
     private long read() {

@@ -95,12 +95,14 @@ class ChangeStreamBackupTest {
         ChangeSource source = source();
         try (Services services = start("memory:", source)) {
             write(services, 1);
-            var written = CompletableFuture.supplyAsync(() -> services.backup(backup, WAIT), Thread::startVirtualThread);
+            var written =
+                    CompletableFuture.supplyAsync(() -> services.backup(backup, WAIT), Thread::startVirtualThread);
             freezing.get(30, SECONDS);
             relayAll(services, source);
             mayFreeze.complete(true);
             written.get(30, SECONDS);
-            Await.until("the event is released", WAIT, () -> source.outbox().copy().isEmpty());
+            Await.until(
+                    "the event is released", WAIT, () -> source.outbox().copy().isEmpty());
         }
 
         DataDirectory.at(directory).restore(new ByteArrayInputStream(backup.toByteArray()));
