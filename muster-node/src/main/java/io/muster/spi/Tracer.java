@@ -21,6 +21,24 @@ public interface Tracer {
      */
     Span start(String trace, String name, Map<String, String> attributes);
 
+    /**
+     * Starts a span under a remote parent, or as {@link #start(String, String, Map)} does if there is none.
+     *
+     * @param parent a value of {@link #traceParent}, or null
+     * @param trace the key of the trace without a parent
+     * @param name the name of the operation
+     * @param attributes the attributes of the span
+     * @return the span, which the caller must end
+     */
+    default Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
+        return start(trace, name, attributes);
+    }
+
+    /** {@return the calling thread's current span as a W3C {@code traceparent}, or null if there is none} */
+    default @Nullable String traceParent() {
+        return null;
+    }
+
     /** An operation in progress. */
     interface Span {
         /** A span that records nothing. */

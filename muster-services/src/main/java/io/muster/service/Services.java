@@ -13,6 +13,7 @@ import io.muster.service.collection.internal.DataModule;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
@@ -31,6 +32,7 @@ import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.journal.ClosedStore;
 import io.muster.service.workflow.internal.journal.WorkflowModule;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.ContextCarrier;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +73,7 @@ public final class Services implements AutoCloseable {
     private final AtomicBoolean draining = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final Stalls stalls = new Stalls();
+    private final CallContexts contexts = new CallContexts();
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
@@ -99,7 +102,7 @@ public final class Services implements AutoCloseable {
                 new TopicModule(
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
             case ENTITIES -> new EntityModule(shardModule(), sql);
-            case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql);
+            case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts);
         };
     }
 
@@ -291,6 +294,16 @@ public final class Services implements AutoCloseable {
      */
     public void useDataSource(DataSource database) {
         sql.use(Objects.requireNonNull(database, "database"));
+    }
+
+    /**
+     * Adds a carrier of context, unless one of its class is known. Add the same carriers on all nodes, before
+     * registering workflows and entities.
+     *
+     * @param carrier the carrier
+     */
+    public void addContextCarrier(ContextCarrier carrier) {
+        contexts.add(Objects.requireNonNull(carrier, "carrier"));
     }
 
     private <M extends ServiceModule> M module(Service service, Class<M> type) {

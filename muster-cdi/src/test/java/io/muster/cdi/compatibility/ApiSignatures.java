@@ -57,13 +57,19 @@ final class ApiSignatures {
         List<String> breaks = new ArrayList<>();
         Set<String> known = new HashSet<>(released);
         released.stream()
-                .filter(line -> !current.contains(line) && !line.contains(REQUIRES))
+                .filter(line -> !current.contains(line) && !line.contains(REQUIRES) && !hasGrown(line, current))
                 .forEach(line -> breaks.add("removed or changed: " + line));
         current.stream()
                 .filter(line -> line.contains(REQUIRES) && !known.contains(line))
                 .filter(line -> known.contains(typeOf(line) + " is extensible"))
                 .forEach(line -> breaks.add("new abstract member, give it a default: " + line));
         return breaks;
+    }
+
+    /** A record may gain components at its end. Its former constructor has a line of its own, so it must stay. */
+    private static boolean hasGrown(String line, Set<String> current) {
+        String start = line.substring(0, line.length() - 1) + ", ";
+        return line.contains(" components [") && current.stream().anyMatch(now -> now.startsWith(start));
     }
 
     static String typeOf(String line) {

@@ -1,6 +1,7 @@
 package io.muster.service.workflow;
 
 import java.sql.Connection;
+import java.util.Optional;
 
 /** Describes the attempt that the calling thread runs. Its methods throw outside an activity of a workflow. */
 public interface ActivityContext {
@@ -18,4 +19,25 @@ public interface ActivityContext {
 
     /** {@return the connection of an activity with {@code sql = true}; it cannot be committed or closed} */
     Connection connection();
+
+    /**
+     * Stores the progress of this step for its next attempt, also after a crash, and for operators. Each call writes to
+     * the log and waits, so call it about once a second at most. It does not extend the attempt's timeout.
+     *
+     * @param progress a value of an encodable class that is not generic, such as a number or a record
+     * @throws io.muster.ServiceException with {@code CLOSED} if the attempt has been given up, and should end
+     */
+    default void heartbeat(Object progress) {
+        throw new UnsupportedOperationException("heartbeat");
+    }
+
+    /**
+     * {@return the latest {@linkplain #heartbeat progress} that an attempt at this step has stored, or empty}
+     *
+     * @param <T> the type of the progress
+     * @param type its class
+     */
+    default <T> Optional<T> checkpoint(Class<T> type) {
+        return Optional.empty();
+    }
 }

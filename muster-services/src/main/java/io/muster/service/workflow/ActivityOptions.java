@@ -1,6 +1,8 @@
 package io.muster.service.workflow;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -11,11 +13,59 @@ import java.util.Objects;
  * @param delay the delay before the first retry
  * @param timeout the time after which an attempt is interrupted and fails
  * @param sql whether its SQL commits together with its outcome
+ * @param limits further bounds on the retries
  */
-public record ActivityOptions(int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql) {
+public record ActivityOptions(
+        int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql, Limits limits) {
     /** No retries, an exponential back-off from 1 second, a timeout of 5 minutes, and no SQL. */
     public static final ActivityOptions DEFAULT =
             new ActivityOptions(0, Backoff.EXPONENTIAL, Duration.ofSeconds(1), Duration.ofMinutes(5), false);
+
+    /**
+     * Bounds on the retries of an activity, besides their number.
+     *
+     * @param maxDelay the delay at which an exponential back-off stops growing, unless the first one is longer
+     * @param jitter the largest fraction, from 0 to 1, by which a delay is shortened at random
+     * @param noRetryOn exceptions that end the retries, also as a subclass or as a cause
+     * @param totalTimeout the limit of all attempts and delays together, or zero for none
+     */
+    public record Limits(
+            Duration maxDelay, double jitter, List<Class<? extends Throwable>> noRetryOn, Duration totalTimeout) {
+        /** Delays of up to 60 seconds without jitter, and no other limit. */
+        public static final Limits DEFAULT = new Limits(Duration.ofSeconds(60), 0, List.of(), Duration.ZERO);
+
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if one is out of range
+         */
+        public Limits {
+            noRetryOn = List.copyOf(noRetryOn);
+            if (maxDelay.isNegative() || maxDelay.compareTo(Duration.ofDays(24)) > 0) {
+                throw new IllegalArgumentException("maxDelay is " + maxDelay + ": use 0 to 24 days");
+            }
+            if (!(jitter >= 0 && jitter <= 1)) {
+                throw new IllegalArgumentException("jitter is " + jitter + ": use 0 to 1");
+            }
+            if (totalTimeout.isNegative() || totalTimeout.compareTo(Duration.ofDays(3650)) > 0) {
+                throw new IllegalArgumentException(
+                        "totalTimeout is " + totalTimeout + ": use up to 10 years, or 0 for none");
+            }
+        }
+    }
+
+    /**
+     * Creates options with the default {@link Limits}.
+     *
+     * @param retries the further attempts after a failed one
+     * @param backoff how the delay grows
+     * @param delay the delay before the first retry
+     * @param timeout the time after which an attempt is interrupted and fails
+     * @param sql whether its SQL commits together with its outcome
+     */
+    public ActivityOptions(int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql) {
+        this(retries, backoff, delay, timeout, sql, Limits.DEFAULT);
+    }
 
     /**
      * Checks the values.
@@ -24,6 +74,7 @@ public record ActivityOptions(int retries, Backoff backoff, Duration delay, Dura
      */
     public ActivityOptions {
         Objects.requireNonNull(backoff, "backoff");
+        Objects.requireNonNull(limits, "limits");
         Duration longest = Duration.ofDays(24);
         if (retries < 0) {
             throw new IllegalArgumentException("retries is " + retries + ": use 0 or more");
@@ -42,7 +93,7 @@ public record ActivityOptions(int retries, Backoff backoff, Duration delay, Dura
      * @param value the further attempts after a failed one
      */
     public ActivityOptions withRetries(int value) {
-        return new ActivityOptions(value, backoff, delay, timeout, sql);
+        return new ActivityOptions(value, backoff, delay, timeout, sql, limits);
     }
 
     /**
@@ -52,7 +103,7 @@ public record ActivityOptions(int retries, Backoff backoff, Duration delay, Dura
      * @param first the delay before the first retry
      */
     public ActivityOptions withBackoff(Backoff growth, Duration first) {
-        return new ActivityOptions(retries, growth, first, timeout, sql);
+        return new ActivityOptions(retries, growth, first, timeout, sql, limits);
     }
 
     /**
@@ -61,7 +112,7 @@ public record ActivityOptions(int retries, Backoff backoff, Duration delay, Dura
      * @param value the limit of one attempt
      */
     public ActivityOptions withTimeout(Duration value) {
-        return new ActivityOptions(retries, backoff, delay, value, sql);
+        return new ActivityOptions(retries, backoff, delay, value, sql, limits);
     }
 
     /**
@@ -70,6 +121,48 @@ public record ActivityOptions(int retries, Backoff backoff, Duration delay, Dura
      * @param value whether the activity uses {@link ActivityContext#connection}
      */
     public ActivityOptions withSql(boolean value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, value);
+        return new ActivityOptions(retries, backoff, delay, timeout, value, limits);
+    }
+
+    /**
+     * {@return a copy with another largest delay}
+     *
+     * @param value the delay at which an exponential back-off stops growing
+     */
+    public ActivityOptions withMaxDelay(Duration value) {
+        return with(new Limits(value, limits.jitter(), limits.noRetryOn(), limits.totalTimeout()));
+    }
+
+    /**
+     * {@return a copy whose delays vary, so that many executions do not retry at the same moment}
+     *
+     * @param value the largest fraction, from 0 to 1, by which a delay is shortened
+     */
+    public ActivityOptions withJitter(double value) {
+        return with(new Limits(limits.maxDelay(), value, limits.noRetryOn(), limits.totalTimeout()));
+    }
+
+    /**
+     * {@return a copy that also ends its retries at an exception}
+     *
+     * @param value the class of the exception, or of one of its causes
+     */
+    public ActivityOptions withNoRetryOn(Class<? extends Throwable> value) {
+        List<Class<? extends Throwable>> more = new ArrayList<>(limits.noRetryOn());
+        more.add(value);
+        return with(new Limits(limits.maxDelay(), limits.jitter(), more, limits.totalTimeout()));
+    }
+
+    /**
+     * {@return a copy with a limit over all attempts}
+     *
+     * @param value the time from the start of the first attempt after which the step fails, or zero for none
+     */
+    public ActivityOptions withTotalTimeout(Duration value) {
+        return with(new Limits(limits.maxDelay(), limits.jitter(), limits.noRetryOn(), value));
+    }
+
+    private ActivityOptions with(Limits value) {
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, value);
     }
 }

@@ -133,11 +133,23 @@ public interface WorkflowContext {
 
     /**
      * Registers code that runs if the execution fails or is cancelled. Compensations run in reverse order and cannot
-     * be cancelled. One that throws parks the execution.
+     * be cancelled. One that throws parks the execution. Register a compensation right after the step that it undoes: a
+     * {@linkplain WorkflowExecution#retry() retry} runs the last activity or child before this call again, with those
+     * that were started together with it.
      *
      * @param undo workflow code, usually one activity call
      */
     void compensate(Action undo);
+
+    /**
+     * Like {@link #compensate}, for a compensation that is registered before the step that it undoes. It therefore
+     * also runs if that step fails, and a retry repeats no earlier step for it.
+     *
+     * @param undo workflow code, usually one activity call
+     */
+    default void compensateNext(Action undo) {
+        compensate(undo);
+    }
 
     /**
      * Ends this run and starts the workflow again, with an empty journal, the current version and the same key. Unread
@@ -149,4 +161,51 @@ public interface WorkflowContext {
      */
     @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns
     <T extends @Nullable Object> T continueAsNew(@Nullable Object input);
+
+    /**
+     * Takes the oldest unread request of a name, and waits for one if there is none. Requests and signals share their
+     * names: a signal is taken too, and its answer goes nowhere. A request of another type is refused.
+     *
+     * @param <T> the type of the value
+     * @param name the name of the request
+     * @param type the class of the value, or a sealed interface that permits it
+     * @param limit the maximum time to wait
+     * @return the request, or empty after the limit
+     */
+    default <T> Optional<Request<T>> receiveRequest(String name, Class<T> type, Duration limit) {
+        throw new UnsupportedOperationException("receiveRequest");
+    }
+
+    /**
+     * Like {@link #receiveRequest(String, Class, Duration)}, but without a limit.
+     *
+     * @param <T> the type of the value
+     * @param name the name of the request
+     * @param type the class of the value
+     * @return the request
+     */
+    default <T> Request<T> receiveRequest(String name, Class<T> type) {
+        throw new UnsupportedOperationException("receiveRequest");
+    }
+
+    /**
+     * Sets a value that any node can {@linkplain WorkflowExecution#published read} without a replay. It is no step, so
+     * adding the call needs no new version. The value is stored with the next entry, or after 100 ms.
+     *
+     * @param name the name of the value; an execution has at most 100, with 256 KiB in all
+     * @param value a value of an encodable class that is not generic, such as an enum constant or a record
+     */
+    default void publish(String name, Object value) {
+        throw new UnsupportedOperationException("publish");
+    }
+
+    /** {@return whether the code repeats what an earlier replay has done} Never let it decide about a step. */
+    default boolean replaying() {
+        return false;
+    }
+
+    /** {@return a logger with the name of the workflow class, which is silent while {@link #replaying}} */
+    default System.Logger logger() {
+        throw new UnsupportedOperationException("logger");
+    }
 }

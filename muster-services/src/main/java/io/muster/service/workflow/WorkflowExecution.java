@@ -3,6 +3,8 @@ package io.muster.service.workflow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,4 +75,105 @@ public interface WorkflowExecution {
 
     /** Replays a parked execution, and tries a failed compensation again. It has no effect on another open one. */
     void resume();
+
+    /** {@return the description and the history with their values, which no class of the application is needed for} */
+    default WorkflowDetails details() {
+        throw new UnsupportedOperationException("details");
+    }
+
+    /**
+     * Continues a failed or parked execution from the step that has failed. Earlier steps do not run again, unless a
+     * compensation has undone them. Steps that run again get new idempotency keys.
+     *
+     * @throws io.muster.ServiceException with {@code CONFLICT} if the execution cannot be retried; the text says why
+     */
+    default void retry() {
+        throw new UnsupportedOperationException("retry");
+    }
+
+    /**
+     * Like {@link #retry()}, but runs all steps from one on again. It starts earlier if a compensation has undone an
+     * earlier step. Signals that those steps had taken are delivered again, except that of the chosen step.
+     *
+     * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs again
+     */
+    default void retry(int slot) {
+        throw new UnsupportedOperationException("retry");
+    }
+
+    /**
+     * Runs a closed or parked execution again from the top, with its first input and a new run id.
+     *
+     * @throws io.muster.ServiceException with {@code CONFLICT} if the execution is active, or its input is not kept
+     */
+    default void restart() {
+        throw new UnsupportedOperationException("restart");
+    }
+
+    /**
+     * Deletes a closed execution, so that its key is free.
+     *
+     * @throws io.muster.ServiceException with {@code CONFLICT} if the execution is open
+     */
+    default void delete() {
+        throw new UnsupportedOperationException("delete");
+    }
+
+    /**
+     * {@return the value that the code has last {@linkplain WorkflowContext#publish published} under a name, or empty}
+     *
+     * @param <T> the type of the value
+     * @param name its name
+     * @param type its class, or a sealed interface that permits it
+     */
+    default <T> Optional<T> published(String name, Class<T> type) {
+        throw new UnsupportedOperationException("published");
+    }
+
+    /**
+     * Waits until a published value meets a condition. A value that is soon replaced may be missed.
+     *
+     * @param <T> the type of the value
+     * @param name its name
+     * @param type its class
+     * @param condition accepts the value that is waited for
+     * @param limit the maximum time to wait
+     * @return the value; empty at the limit, or if the execution has closed without such a value
+     * @throws InterruptedException if the thread is interrupted
+     */
+    default <T> Optional<T> awaitPublished(String name, Class<T> type, Predicate<? super T> condition, Duration limit)
+            throws InterruptedException {
+        throw new UnsupportedOperationException("awaitPublished");
+    }
+
+    /**
+     * Sends a request, which is kept until the code {@linkplain WorkflowContext#receiveRequest receives} it, and waits
+     * for the answer. A repetition with the same key gets the same answer, also after the execution has closed.
+     *
+     * @param <R> the type of the answer
+     * @param name the name of the request
+     * @param value as for {@link #signal(String, Object)}
+     * @param answerType the class of the answer, or a sealed interface that permits it
+     * @param idempotencyKey a key that is unique within this execution, or null
+     * @param limit the maximum time to wait
+     * @return the answer
+     * @throws RequestRefusedException if the code has refused the request
+     * @throws io.muster.ServiceException with {@code CLOSED} if the execution has ended without an answer, or with
+     *     {@code CONFLICT} if the key was used for another request
+     * @throws TimeoutException if there is no answer yet; the request stays
+     * @throws InterruptedException if the thread is interrupted
+     */
+    default <R> R request(
+            String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * {@return the journal of the current run as text, for {@link Workflows#verify(String)}} It holds all values
+     * unmasked, also {@code @Sensitive} ones.
+     */
+    default String export() {
+        throw new UnsupportedOperationException("export");
+    }
 }

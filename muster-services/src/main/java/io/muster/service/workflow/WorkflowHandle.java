@@ -32,4 +32,9 @@ public interface WorkflowHandle<O extends @Nullable Object> extends WorkflowExec
      * @throws WorkflowFailedException if it ended without a result
      */
     O join(Duration limit) throws InterruptedException, TimeoutException;
+
+    /** {@return whether the call that returned this handle has created the execution} */
+    default boolean created() {
+        return false;
+    }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, finds and inspects workflow executions, on any node. Implementations are thread-safe. */
@@ -99,4 +100,110 @@ public interface Workflows {
 
     /** {@return why {@code muster.workflow.verify} keeps this node unready, or empty} */
     Optional<String> unready();
+
+    /**
+     * Like {@link #start(Class, String, Object)}, with options.
+     *
+     * @param <I> the input type
+     * @param <O> the result type
+     * @param type the workflow's class
+     * @param key the key
+     * @param input the input
+     * @param options a delay, a deadline, attributes, and the rule for the key of a closed execution
+     * @return the execution, which tells whether this call has {@linkplain WorkflowHandle#created created} it
+     */
+    default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
+            Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
+        throw new UnsupportedOperationException("start with options");
+    }
+
+    /**
+     * Sends a signal to an open execution, whatever its input. If there is none, it starts one that has the signal
+     * before its code begins.
+     *
+     * @param <I> the input type
+     * @param <O> the result type
+     * @param type the workflow's class
+     * @param key the key
+     * @param input the input of a new execution
+     * @param signal the name of the signal
+     * @param value its value
+     * @param idempotencyKey a key of the signal that is unique within the execution, or null
+     * @param options the options of a new execution
+     * @return the execution
+     * @throws io.muster.ServiceException with {@code CLOSED} if the key belongs to a closed execution that the options
+     *     do not replace
+     */
+    default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> signalWithStart(
+            Class<? extends WorkflowCode<I, O>> type,
+            String key,
+            I input,
+            String signal,
+            Object value,
+            @Nullable String idempotencyKey,
+            StartOptions options) {
+        throw new UnsupportedOperationException("signalWithStart");
+    }
+
+    /**
+     * {@return a page of the open and the retained executions, the latest start first} Its cost depends on the size of
+     * the page, and not on the number of executions.
+     *
+     * @param search the filters and the cursor
+     * @throws IllegalArgumentException if the cursor is not that of a search
+     */
+    default WorkflowPage search(WorkflowSearch search) {
+        throw new UnsupportedOperationException("search");
+    }
+
+    /** {@return the numbers of the open and the retained executions, by type and state} */
+    default List<WorkflowSearch.Count> counts() {
+        throw new UnsupportedOperationException("counts");
+    }
+
+    /**
+     * Applies an action to one page of a search. It skips the executions whose state the action does not apply to.
+     *
+     * @param action the action
+     * @param page the filters, the cursor and the size of the page
+     * @param dryRun whether to count the executions and change nothing
+     * @return what was done, and the cursor of the next page
+     */
+    default WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
+        throw new UnsupportedOperationException("applyToPage");
+    }
+
+    /**
+     * Applies an action to all executions that a search finds, each once. It is not atomic: if the call fails, continue
+     * from the last cursor that was reported.
+     *
+     * @param action the action
+     * @param search the filters
+     * @param dryRun whether to count the executions and change nothing
+     * @param onProgress gets the sums after each page
+     * @return the final sums
+     */
+    default WorkflowSearch.Progress applyToAll(
+            WorkflowSearch.Action action,
+            WorkflowSearch search,
+            boolean dryRun,
+            Consumer<WorkflowSearch.Progress> onProgress) {
+        WorkflowSearch.Progress sum = new WorkflowSearch.Progress(0, 0, 0, List.of(), search.cursor());
+        do {
+            sum = sum.plus(applyToPage(action, search.withCursor(sum.cursor()), dryRun));
+            onProgress.accept(sum);
+        } while (!sum.cursor().isEmpty());
+        return sum;
+    }
+
+    /**
+     * Replays an exported history with this node's code, on the calling thread. It runs no activity and writes nothing.
+     *
+     * @param history what {@link WorkflowExecution#export} has returned, in any cluster
+     * @return where the code differs from the history, or empty if it matches
+     * @throws IllegalArgumentException if the text is no exported history
+     */
+    default Optional<WorkflowMismatch> verify(String history) {
+        throw new UnsupportedOperationException("verify");
+    }
 }

@@ -147,13 +147,7 @@ final class EntityService implements ClusterEntities {
         boolean deleted = false;
         for (String group : shards.layout().groups()) {
             ShardId shard = shards.layout().locate(group, type, id);
-            shards.verify(group);
-            if (shards.level(shard) < 2) {
-                throw new ServiceException(
-                        "MUSTER-0871",
-                        ServiceException.Reason.UNAVAILABLE,
-                        shard.name() + " cannot delete a state until all members run this release: upgrade them");
-            }
+            shards.requireLevel2(shard, "deleting a state");
             Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
             if (receipt.equals(Inboxes.BUSY)) {
                 throw new ServiceException(

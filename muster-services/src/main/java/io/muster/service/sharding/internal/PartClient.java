@@ -74,6 +74,24 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.level(shard);
     }
 
+    /** Returns whether a shard has command level 2, after a wait of some seconds if this node has just begun to ask. */
+    public boolean awaitLevel2(ShardId shard) {
+        verify(shard.group());
+        shards.awaitReplay(shard, options().timeout());
+        return shards.awaitLevel2(shard);
+    }
+
+    /** Throws {@link ServiceException} unless a shard has command level 2, which a feature needs. */
+    public void requireLevel2(ShardId shard, String feature) {
+        if (!awaitLevel2(shard)) {
+            throw new ServiceException(
+                    "MUSTER-0871",
+                    ServiceException.Reason.UNAVAILABLE,
+                    feature + " needs command level 2, and " + shard.name() + " reaches it only when all members have"
+                            + " run this release together: start or upgrade the others");
+        }
+    }
+
     /** Writes a command without a token, and waits for its reply. */
     public R call(ShardId shard, C command, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());

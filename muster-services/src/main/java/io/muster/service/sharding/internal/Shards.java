@@ -47,7 +47,7 @@ final class Shards {
 
     private static final ShardQuery<Boolean, Integer> LEVEL =
             ShardQuery.ofState("shard", "level", Boolean.class, Integer.class, (state, none) -> state.currentLevel());
-    private static final Duration UPGRADE_AFTER_RECOVERY = Duration.ofSeconds(10);
+    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
 
     private final MusterNode node;
     private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
@@ -150,9 +150,20 @@ final class Shards {
         if (peek(id, ShardState::currentLevel, 2) >= 2 || !recovered(id)) {
             return false;
         }
-        long deadline =
-                upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_AFTER_RECOVERY));
+        long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
         return Waits.left(node.host(), deadline).isPositive();
+    }
+
+    /** Returns whether a shard has level 2. A new cluster reaches it within moments, so the first calls wait. */
+    boolean awaitLevel2(ShardId id) {
+        while (level(id) < 2) {
+            long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
+            if (!Waits.left(node.host(), deadline).isPositive()) {
+                return false;
+            }
+            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+        }
+        return true;
     }
 
     private boolean recovered(ShardId id) {

@@ -8,7 +8,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
-import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
 import io.muster.service.workflow.UncheckedArguments;
@@ -18,18 +17,22 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A registered activity: its options, its codecs and its code. This class is thread-safe. */
 public final class ActivityType {
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(60);
-    private static final int DOUBLINGS_MAX = 16;
+    private static final int DOUBLINGS_MAX = 31;
+    private static final int CAUSES_MAX = 20;
 
     private final String name;
     private final ActivityOptions options;
@@ -83,6 +86,9 @@ public final class ActivityType {
 
     /** Returns encoded arguments as text. */
     public String print(Bytes encoded) {
+        if (!arguments.sensitiveFields().isEmpty()) {
+            return arguments.toJson(encoded.array(), Set.of());
+        }
         String list = Arrays.deepToString(arguments.decode(encoded.array()));
         return "(" + list.substring(1, list.length() - 1) + ")";
     }
@@ -92,9 +98,30 @@ public final class ActivityType {
         return exceptions.store(thrown);
     }
 
+    /** Returns the values of the sensitive fields in some arguments, which the text of an exception may quote. */
+    public List<String> secrets(Bytes encoded) {
+        return arguments.secrets(encoded.array());
+    }
+
+    ArgumentsCodec argumentsCodec() {
+        return arguments;
+    }
+
+    TypeCodec<Object> resultCodec() {
+        return result;
+    }
+
+    /** Returns the time that an attempt may take, after earlier attempts and delays have taken some. */
+    public Duration timeout(Duration elapsed) {
+        Duration total = options.limits().totalTimeout();
+        return total.isZero()
+                ? options.timeout()
+                : Waits.min(options.timeout(), Waits.max(total.minus(elapsed), Duration.ofMillis(1)));
+    }
+
     /** Returns the failure of an attempt that has exceeded its timeout. */
-    public TimeoutException timedOut() {
-        TimeoutException late = new TimeoutException("the attempt did not finish within " + options.timeout());
+    public TimeoutException timedOut(Duration limit) {
+        TimeoutException late = new TimeoutException("the attempt did not finish within " + limit);
         // The frames would be the engine's.
         late.setStackTrace(new StackTraceElement[0]);
         return late;
@@ -119,13 +146,15 @@ public final class ActivityType {
     }
 
     /** Runs one attempt on this thread, and returns the encoded result. */
-    public Bytes attempt(Bytes encoded, ActivityContext context) throws Exception {
+    public Bytes attempt(Bytes encoded, Attempt context) throws Exception {
         Object value;
+        Runnable removeContext = context.environment().restoreContext();
         CurrentActivity.set(context);
         try {
             value = InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array())));
         } finally {
             CurrentActivity.set(null);
+            removeContext.run();
         }
         try {
             return Payloads.encode("the result of " + name, () -> result.encode(value));
@@ -135,18 +164,36 @@ public final class ActivityType {
         }
     }
 
-    /** Returns the delay after some attempts since the start or resumption of a step, or empty if none follows. */
-    public Optional<Duration> retryAfter(int used, Throwable failure) {
-        if (used > options.retries() || StackTraces.unwrap(failure) instanceof WorkflowFailure) {
+    /**
+     * Returns the delay before the next attempt, or empty if none follows.
+     *
+     * @param used the attempts since the start or the resumption of the step
+     * @param elapsed the time since the first of them began
+     * @param stepKey seeds the jitter, which is therefore the same on every node
+     */
+    public Optional<Duration> retryAfter(int used, Duration elapsed, String stepKey, Throwable failure) {
+        if (used > options.retries() || isFinal(StackTraces.unwrap(failure))) {
             return Optional.empty();
         }
+        ActivityOptions.Limits limits = options.limits();
         Duration first = options.delay();
-        return Optional.of(
-                options.backoff() == Backoff.CONSTANT
-                        ? first
-                        : Waits.min(
-                                first.multipliedBy(1L << Math.min(used - 1, DOUBLINGS_MAX)),
-                                Waits.max(first, LONGEST_DELAY)));
+        Duration delay = options.backoff() == Backoff.CONSTANT
+                ? first
+                : Waits.min(
+                        first.multipliedBy(1L << Math.min(used - 1, DOUBLINGS_MAX)),
+                        Waits.max(first, limits.maxDelay()));
+        double share = limits.jitter() * new SplittableRandom(31L * stepKey.hashCode() + used).nextDouble();
+        delay = delay.minusMillis((long) (delay.toMillis() * share));
+        boolean inTime = limits.totalTimeout().isZero() || elapsed.plus(delay).compareTo(limits.totalTimeout()) < 0;
+        return inTime ? Optional.of(delay) : Optional.empty();
+    }
+
+    private boolean isFinal(Throwable failure) {
+        return failure instanceof WorkflowFailure
+                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(CAUSES_MAX)
+                        .anyMatch(cause ->
+                                options.limits().noRetryOn().stream().anyMatch(type -> type.isInstance(cause)));
     }
 
     /** Returns what a call returns inside {@code WorkflowContext.start}. */

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.workflow.ActivityContext;
 import java.sql.Connection;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An activity context that describes the attempt of the calling thread. */
@@ -49,5 +50,15 @@ public final class CurrentActivity implements ActivityContext {
     @Override
     public Connection connection() {
         return current().connection();
+    }
+
+    @Override
+    public void heartbeat(Object progress) {
+        current().heartbeat(progress);
+    }
+
+    @Override
+    public <T> Optional<T> checkpoint(Class<T> type) {
+        return current().checkpoint(type);
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How the code of a run has ended. */
@@ -18,4 +19,26 @@ public sealed interface Ending {
 
     /** The execution must be parked; {@code retry} is the slot of a failed compensation, or -1. */
     record Parked(String reason, @Nullable Throwable cause, int retry) implements Ending {}
+
+    /** Returns this ending with the values of sensitive fields masked in its texts, which exceptions may quote. */
+    default Ending masking(List<String> secrets) {
+        return switch (this) {
+            case Closed end
+            when !secrets.isEmpty() ->
+                new Closed(
+                        end.state(),
+                        end.result(),
+                        Fault.masked(end.failure(), secrets),
+                        end.fault() == null ? null : end.fault().masking(secrets));
+            case Parked park
+            when !secrets.isEmpty() ->
+                new Parked(
+                        Fault.masked(park.reason(), secrets),
+                        park.cause() == null
+                                ? null
+                                : Fault.detailed(park.cause()).masking(secrets).recorded(),
+                        park.retry());
+            default -> this;
+        };
+    }
 }

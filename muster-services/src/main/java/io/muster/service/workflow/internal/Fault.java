@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,23 @@ public record Fault(
     /** Returns this fault with the encoded fields of its exception. */
     Fault withThrown(@Nullable Bytes encoded) {
         return new Fault(type, message, stack, cause, encoded);
+    }
+
+    /** Returns this fault with some texts masked in all its messages. */
+    public Fault masking(List<String> secrets) {
+        return secrets.isEmpty()
+                ? this
+                : new Fault(
+                        type, masked(message, secrets), stack, cause == null ? null : cause.masking(secrets), thrown);
+    }
+
+    /** Returns a text with some texts masked. */
+    public static String masked(String text, List<String> secrets) {
+        String masked = text;
+        for (String secret : secrets) {
+            masked = masked.replace(secret, "***");
+        }
+        return masked;
     }
 
     /** Returns this fault with another cause. */

@@ -18,9 +18,11 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,18 +39,41 @@ public final class Payloads {
     private final Codecs codecs = new Codecs();
     private final Map<Class<?>, TypeCodec<Object>> signalCodecs = new ConcurrentHashMap<>();
 
-    /** The sender does not know the receiver's type, so the value is encoded by its class, whose name goes with it. */
-    record Signal(
+    private final Set<String> sensitive = ConcurrentHashMap.newKeySet();
+
+    /**
+     * A value whose writer does not know the reader's type: a signal, a request, an answer, a published value or a
+     * checkpoint. It is encoded by its class, whose name goes with it.
+     *
+     * @param type the simple name of the class
+     * @param value the encoded value
+     * @param formerly the first name of a renamed class, or null
+     * @param request the id of a request, or null
+     */
+    public record Signal(
             String type,
             Bytes value,
-            @Added(level = 2) @Nullable String formerly) {}
+            @Added(level = 2) @Nullable String formerly,
+            @Added(level = 2) @Nullable String request) {
+        /** Decodes the envelope. */
+        public static Signal of(Bytes bytes) {
+            return Objects.requireNonNull(SIGNALS.decode(bytes.array()));
+        }
+
+        /** Returns the encoded envelope as a request. */
+        public Bytes asRequest(String id) {
+            return Bytes.of(SIGNALS.encode(new Signal(type, value, formerly, id)));
+        }
+    }
 
     Payloads() {}
 
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
     synchronized TypeCodec<Object> codec(Type type, String where) {
         check(type, where);
-        return codecs.of(type, where);
+        TypeCodec<Object> codec = codecs.of(type, where);
+        sensitive.addAll(codec.sensitiveFields());
+        return codec;
     }
 
     synchronized ArgumentsCodec arguments(Method method, TypeVariables variables, String where) {
@@ -58,7 +83,14 @@ public final class Payloads {
         for (int i = 0; i < types.length; i++) {
             check(types[i], where + "(" + names[i] + ")");
         }
-        return codecs.arguments(types, names, where);
+        ArgumentsCodec codec = codecs.arguments(method, types, names, where);
+        sensitive.addAll(codec.sensitiveFields());
+        return codec;
+    }
+
+    /** Returns the descriptions of the sensitive fields of all types that this node has used. The set only grows. */
+    public Set<String> sensitiveFields() {
+        return Collections.unmodifiableSet(sensitive);
     }
 
     synchronized FailureCodec failures(Class<?> type) {
@@ -94,25 +126,36 @@ public final class Payloads {
         }
     }
 
-    Bytes signal(String name, Object value) {
+    /** Encodes a value by its class; {@code what} names it in messages. */
+    Bytes typed(String what, Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-        Bytes encoded = encode("signal '" + name + "'", () -> signalCodec(type).encode(value));
-        return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type))));
+        Bytes encoded = encode(what, () -> signalCodec(type).encode(value));
+        return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type), null)));
     }
 
     @SuppressWarnings("unchecked") // decoded by the codec of the type or of a subtype; Class.cast rejects primitives
-    <T> T signal(String name, Class<T> type, Bytes bytes) {
-        Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
+    <T> T typed(String name, Class<T> type, Bytes bytes) {
+        Signal signal = Signal.of(bytes);
         // A journal of command level 1 may hold a signal of another type, which its code has read as this one.
         Class<?> sent = SignalTypes.named(signal, type).orElse(type);
-        String what = "signal '" + name + "' of type " + signal.type();
+        String what = name + " of type " + signal.type();
         return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
+    }
+
+    /** Decodes a value of {@link #typed(String, Object)}, and refuses one of another type. */
+    <T> T checked(String what, Class<T> type, Bytes bytes) {
+        if (mismatch(type, bytes) != null) {
+            throw Refusals.invalid(
+                    what + " has the type " + Names.shown(Signal.of(bytes).type(), 100) + ", not "
+                            + type.getSimpleName() + ": ask for that type");
+        }
+        return typed(what, type, bytes);
     }
 
     /** Returns why a signal is not of the type that the code expects, or null if it is. */
     @Nullable
     String mismatch(Class<?> type, Bytes bytes) {
-        Signal signal = Objects.requireNonNull(SIGNALS.decode(bytes.array()));
+        Signal signal = Signal.of(bytes);
         if (SignalTypes.named(signal, type).isPresent()
                 || (SignalTypes.convertible(signal.type(), type) && decodes(type, signal.value()))) {
             return null;
@@ -129,11 +172,22 @@ public final class Payloads {
         }
     }
 
+    /** Returns the codec of the only class with a simple name that this node has sent or received, or null. */
+    @Nullable
+    TypeCodec<Object> knownCodec(String simpleName) {
+        List<TypeCodec<Object>> found = signalCodecs.entrySet().stream()
+                .filter(known -> known.getKey().getSimpleName().equals(simpleName))
+                .map(Map.Entry::getValue)
+                .toList();
+        return found.size() == 1 ? found.getFirst() : null;
+    }
+
     private TypeCodec<Object> signalCodec(Class<?> type) {
         try {
             return signalCodecs.computeIfAbsent(type, same -> codec(type, type.getSimpleName()));
         } catch (IllegalArgumentException e) {
-            throw Refusals.invalid("a signal cannot be a " + type.getName() + "; use a record. " + e.getMessage());
+            throw Refusals.invalid("a signal, an answer or a published value cannot be a " + type.getName()
+                    + "; use a record. " + e.getMessage());
         }
     }
 

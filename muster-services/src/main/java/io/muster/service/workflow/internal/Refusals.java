@@ -40,6 +40,42 @@ public final class Refusals {
                 null);
     }
 
+    /** Returns the exception for a repair that the state of an execution does not allow. */
+    public static ServiceException unfit(String type, String key, String reason) {
+        return new ServiceException(
+                "MUSTER-0901", ServiceException.Reason.CONFLICT, "workflow " + type + "/" + key + " " + reason);
+    }
+
+    /** Returns the exception for a feature that an engine lacks. */
+    public static ServiceException unsupported(String feature) {
+        return new ServiceException(
+                "MUSTER-0902",
+                ServiceException.Reason.MISUSE,
+                feature + " is not available for executions on Temporal: use muster.workflow.engine=muster");
+    }
+
+    /** Returns the exception for a heartbeat of an attempt that no longer counts. */
+    public static ServiceException givenUp() {
+        return new ServiceException(
+                "MUSTER-0903",
+                ServiceException.Reason.CLOSED,
+                "this attempt has timed out, or its execution or leader has ended: let this exception pass");
+    }
+
+    /** Returns the exception for a request that its execution has closed over. */
+    public static ServiceException unanswered(String type, String key, String name) {
+        return new ServiceException(
+                "MUSTER-0904",
+                ServiceException.Reason.CLOSED,
+                "workflow " + type + "/" + key + " has ended without answering the request '" + name
+                        + "', or no longer keeps the answer");
+    }
+
+    /** Returns the exception for a request whose key was used for another one. */
+    public static ServiceException otherRequest(String type, String key) {
+        return unfit(type, key, "has another request under this idempotency key: use a new key");
+    }
+
     static ServiceException misuse(String text) {
         return new ServiceException("MUSTER-0883", ServiceException.Reason.MISUSE, text);
     }

@@ -33,7 +33,8 @@ final class Replay {
         } catch (CancelledException e) {
             return compensate(WorkflowState.CANCELLED, "cancelled", null);
         } catch (Exception e) {
-            Exception failure = context.failedStep(e);
+            context.threw(e);
+            Exception failure = context.failures().failedStep(e);
             if (failure instanceof RuntimeException && !(failure instanceof WorkflowFailure)) {
                 String cancelled = context.cancelInsteadOfParking();
                 return cancelled != null
@@ -84,9 +85,9 @@ final class Replay {
             } catch (Exception e) {
                 return new Ending.Parked(
                         "a compensation threw "
-                                + Fault.of(context.failedStep(e)).text() + "; it follows: " + failure,
+                                + Fault.of(context.failures().failedStep(e)).text() + "; it follows: " + failure,
                         e,
-                        context.slotOf(e));
+                        context.failures().compensationSlot(e));
             }
         }
         return new Ending.Closed(state, Bytes.EMPTY, failure, fault);

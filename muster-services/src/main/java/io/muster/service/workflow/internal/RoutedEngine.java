@@ -2,10 +2,12 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +33,10 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public String start(WorkflowType type, String key, Bytes input) {
+    public Launched start(WorkflowType type, String key, Bytes input, Launch launch) {
         boolean outside = builtIn.find(type.name(), key).isEmpty()
                 && (startsOutside || external.find(type.name(), key).isPresent());
-        return (outside ? external : builtIn).start(type, key, input);
+        return (outside ? external : builtIn).start(type, key, input, launch);
     }
 
     @Override
@@ -86,6 +88,64 @@ final class RoutedEngine implements WorkflowEngine {
             more |= !page.cursor().isEmpty();
         }
         return Pages.first(merged.values().stream(), query.limit(), more);
+    }
+
+    @Override
+    public WorkflowPage search(WorkflowSearch search) {
+        WorkflowPage own = builtIn.search(search);
+        WorkflowPage other = external.search(search);
+        return SearchPages.first(
+                Stream.concat(own.executions().stream(), other.executions().stream()),
+                search.limit(),
+                !own.cursor().isEmpty() || !other.cursor().isEmpty());
+    }
+
+    @Override
+    public List<WorkflowSearch.Count> counts() {
+        return Stream.concat(builtIn.counts().stream(), external.counts().stream())
+                .toList();
+    }
+
+    @Override
+    public WorkflowDetails details(String type, String key) {
+        return of(type, key).details(type, key);
+    }
+
+    @Override
+    public void retry(String type, String key, int slot) {
+        of(type, key).retry(type, key, slot);
+    }
+
+    @Override
+    public void restart(String type, String key) {
+        of(type, key).restart(type, key);
+    }
+
+    @Override
+    public void delete(String type, String key) {
+        of(type, key).delete(type, key);
+    }
+
+    @Override
+    public Published published(String type, String key, String name, @Nullable Bytes known, Duration limit)
+            throws InterruptedException {
+        return of(type, key).published(type, key, name, known, limit);
+    }
+
+    @Override
+    public @Nullable Answer request(String type, String key, Message request, Duration limit)
+            throws InterruptedException {
+        return of(type, key).request(type, key, request, limit);
+    }
+
+    @Override
+    public String export(String type, String key) {
+        return of(type, key).export(type, key);
+    }
+
+    @Override
+    public Optional<WorkflowMismatch> verify(String history) {
+        return builtIn.verify(history);
     }
 
     @Override

@@ -5,23 +5,19 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
-import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.CancelledException;
-import io.muster.service.workflow.ChildFailedException;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.Request;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.TaskCancelledException;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
-import io.muster.service.workflow.WorkflowFailure;
-import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /** The context of one replay. It encodes values and keeps the compensations; the engine's {@link Steps} do the rest. */
 final class RunContext implements WorkflowContext {
     private static final int STATUS_MAX = 500;
-    private static final int WRAPPERS_MAX = 5;
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private final WorkflowCatalog catalog;
@@ -46,20 +41,21 @@ final class RunContext implements WorkflowContext {
     private final Steps steps;
     private final Steps.Run run;
     private final RandomGenerator random;
-    private final ArrayDeque<Action> compensations = new ArrayDeque<>();
+    private final ArrayDeque<Compensation> compensations = new ArrayDeque<>();
     private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
-    private final IdentityHashMap<Exception, Integer> failedCompensations = new IdentityHashMap<>();
-    /** The failed step behind each rebuilt exception of an activity. */
-    private final IdentityHashMap<Exception, ActivityFailedException> rebuilt = new IdentityHashMap<>();
+    private final StepFailures failures = new StepFailures();
     /** The slots that lost an {@code any}, or that the code has cancelled. */
     private final Set<Integer> unwanted = new HashSet<>();
 
     private final CodeWatchdog.Watch watch;
+    private final RunMessages messages;
     private Instant now;
     private boolean compensating;
     private @Nullable Bytes nextInput;
     /** The calls that the code inside {@link #start} has made, or null outside it. */
     private @Nullable List<Call> captured;
+
+    private record Compensation(Action code, int undoneSlot) {}
 
     private record Call(ActivityType activity, Bytes arguments) {}
 
@@ -76,6 +72,7 @@ final class RunContext implements WorkflowContext {
         this.catalog = catalog;
         this.type = type;
         this.steps = steps;
+        this.messages = new RunMessages(catalog.payloads(), steps, this::tell);
         this.run = steps.run();
         this.now = run.started();
         this.watch = catalog.monitor().watchdog().watch(type.name(), run.key());
@@ -185,21 +182,46 @@ final class RunContext implements WorkflowContext {
 
     @Override
     public <T> Optional<T> receive(String name, Class<T> valueType, Duration limit) {
-        return take(name, valueType, bounded(limit));
+        return receiveRequest(name, valueType, limit).map(Request::value);
     }
 
     @Override
     public <T> T receive(String name, Class<T> valueType) {
+        return receiveRequest(name, valueType).value();
+    }
+
+    @Override
+    public <T> Optional<Request<T>> receiveRequest(String name, Class<T> valueType, Duration limit) {
+        return take(name, valueType, bounded(limit));
+    }
+
+    @Override
+    public <T> Request<T> receiveRequest(String name, Class<T> valueType) {
         return take(name, valueType, null).orElseThrow();
     }
 
-    private <T> Optional<T> take(String name, Class<T> valueType, @Nullable Duration limit) {
+    private <T> Optional<Request<T>> take(String name, Class<T> valueType, @Nullable Duration limit) {
         Names.check("signal", name);
         Steps.Result result = await(
                 () -> steps.signal(name, limit, value -> catalog.payloads().mismatch(valueType, value)));
         return result.outcome() == HistoryEntry.Outcome.OK
-                ? Optional.of(catalog.payloads().signal(name, valueType, result.value()))
+                ? Optional.of(messages.received(name, valueType, result.value()))
                 : Optional.empty();
+    }
+
+    @Override
+    public void publish(String name, Object value) {
+        messages.publish(name, value);
+    }
+
+    @Override
+    public boolean replaying() {
+        return steps.replaying();
+    }
+
+    @Override
+    public System.Logger logger() {
+        return new ReplayAwareLogger(System.getLogger(type.codeClass().getName()), steps::replaying);
     }
 
     /** Encodes the arguments of the next call, leniently if the first release has already accepted them. */
@@ -240,47 +262,16 @@ final class RunContext implements WorkflowContext {
             if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
                 return activity.result(result.value());
             }
-            throw unchecked(failure(activity, fault, result.attempts(), slot));
+            throw unchecked(failures.ofActivity(activity, fault, result.attempts(), slot, compensating));
         });
         unjoined.put(slot, task);
         return task;
-    }
-
-    /** Returns the activity's own exception if the code catches that, and otherwise the failure of the step. */
-    private Exception failure(ActivityType activity, Fault fault, int attempts, int slot) {
-        var failure = new ActivityFailedException(activity.name(), fault.type(), fault.message(), attempts);
-        failure.initCause(fault.recorded());
-        Exception own = activity.exceptions().expected(fault);
-        if (own != null) {
-            rebuilt.put(own, failure);
-        }
-        Exception thrown = own != null ? own : failure;
-        if (compensating) {
-            failedCompensations.put(thrown, slot);
-        }
-        return thrown;
     }
 
     /** Throws a checked exception through frames that cannot declare it. The activity's method does declare it. */
     @SuppressWarnings("unchecked")
     private static <E extends Exception> RuntimeException unchecked(Exception failure) throws E {
         throw (E) failure;
-    }
-
-    /**
-     * Returns the failed step if the code has thrown an activity's own exception again, and otherwise the argument. A
-     * wrapper such as {@code UncheckedIOException} counts as that exception, unless it is a {@code WorkflowFailure}.
-     */
-    Exception failedStep(Exception thrown) {
-        Throwable inner = thrown;
-        for (int depth = 0; inner != null && depth < WRAPPERS_MAX; depth++) {
-            ActivityFailedException step = rebuilt.get(inner);
-            if (step != null) {
-                return step;
-            }
-            inner = inner instanceof WorkflowFailure ? null : inner.getCause();
-        }
-        return thrown;
     }
 
     @Override
@@ -328,13 +319,11 @@ final class RunContext implements WorkflowContext {
         }
         WorkflowType child = catalog.require(childClass);
         Bytes encoded = encode(child.name(), () -> child.encodeInput(input), () -> child.encodeRecordedInput(input));
-        return new Step<>(engine(() -> steps.child(child, encoded)), result -> {
+        int slot = engine(() -> steps.child(child, encoded));
+        return new Step<>(slot, result -> {
             Fault fault = result.fault();
             if (fault != null) {
-                var failure =
-                        new ChildFailedException(child.name(), WorkflowState.valueOf(fault.type()), fault.message());
-                failure.initCause(fault.cause() == null ? null : fault.cause().recorded());
-                throw failure;
+                throw failures.ofChild(child, fault, slot);
             }
             return child.result(result.value());
         });
@@ -357,7 +346,13 @@ final class RunContext implements WorkflowContext {
     @Override
     public void compensate(Action undo) {
         checkCaller();
-        compensations.push(Objects.requireNonNull(undo, "undo"));
+        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.latestEffect()));
+    }
+
+    @Override
+    public void compensateNext(Action undo) {
+        checkCaller();
+        compensations.push(new Compensation(Objects.requireNonNull(undo, "undo"), steps.calls()));
     }
 
     @Override
@@ -428,12 +423,21 @@ final class RunContext implements WorkflowContext {
 
     @Nullable
     Action nextCompensation() {
-        return compensations.poll();
+        Compensation next = compensations.poll();
+        if (next == null) {
+            return null;
+        }
+        steps.undoing(next.undoneSlot());
+        return next.code();
     }
 
-    /** Returns the slot of the compensating activity whose failure an exception is or wraps, or -1. */
-    int slotOf(Exception failure) {
-        return failedCompensations.getOrDefault(failure, failedCompensations.getOrDefault(failure.getCause(), -1));
+    StepFailures failures() {
+        return failures;
+    }
+
+    /** Tells the engine which step, if any, has caused an exception of the code. */
+    void threw(Exception thrown) {
+        steps.threw(failures.slotAmongCauses(thrown));
     }
 
     private final class Step<T extends @Nullable Object> implements Task<T> {

@@ -5,6 +5,7 @@ import io.muster.service.workflow.HistoryEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * as the outcome {@code CANCELLED} of a wait. It never takes the place of an activity that may have begun.
  */
 public interface Steps {
+    /** The most names under which an execution publishes values. */
+    int PUBLISHED_MAX = 100;
+
     /**
      * The identity of a run.
      *
@@ -105,4 +109,38 @@ public interface Steps {
 
     /** Begins the compensations: a cancellation now only ends the back-offs of activities that were started earlier. */
     void shield();
+
+    /** Returns the values of the context carriers at the start of the execution. */
+    default Map<String, String> context() {
+        return Map.of();
+    }
+
+    /** Returns whether an earlier replay has already come further than the code is now. */
+    boolean replaying();
+
+    /** Sets a published value. Every replay repeats the call. */
+    default void publish(String name, Bytes value) {
+        throw Refusals.unsupported("publish");
+    }
+
+    /** Answers a request, unless it has an answer. Every replay repeats the call. */
+    default void answer(String request, WorkflowEngine.Answer answer) {
+        throw Refusals.unsupported("a request");
+    }
+
+    /** Returns the slot of the latest activity or child, or 0. A compensation that the code adds now undoes it. */
+    default int latestEffect() {
+        return 0;
+    }
+
+    /** Returns the number of steps that the code has made, which is the slot of its next one. */
+    default int calls() {
+        return 0;
+    }
+
+    /** Tells that a compensation begins, which undoes the step in a slot if it makes any step itself. */
+    default void undoing(int slot) {}
+
+    /** Tells that the code has thrown; {@code slot} is the step among the causes of its exception, or -1. */
+    default void threw(int slot) {}
 }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
@@ -41,14 +42,28 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final Map<String, ActivityType> activities = new ConcurrentHashMap<>();
     private final List<Consumer<WorkflowParked>> listeners = new CopyOnWriteArrayList<>();
     private final Set<Class<?>> implementations = ConcurrentHashMap.newKeySet();
+    private final CallContexts contexts;
     private volatile @Nullable WorkflowMonitor monitor;
     private volatile boolean held;
     private volatile boolean complete;
 
-    /** Creates an empty catalog. */
-    public WorkflowCatalog() {}
+    /** Creates an empty catalog, with the context carriers on the class path. */
+    public WorkflowCatalog() {
+        this(new CallContexts());
+    }
 
-    Payloads payloads() {
+    /** Creates an empty catalog. */
+    public WorkflowCatalog(CallContexts contexts) {
+        this.contexts = contexts;
+    }
+
+    /** Returns the context carriers of this node. */
+    public CallContexts contexts() {
+        return contexts;
+    }
+
+    /** Returns the encoder of the application's values. */
+    public Payloads payloads() {
         return payloads;
     }
 

@@ -1,12 +1,18 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.CallInterruptedException;
+import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowFailedException;
 import io.muster.service.workflow.WorkflowHandle;
@@ -14,14 +20,20 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +56,18 @@ public final class WorkflowClient implements Workflows {
     @Override
     public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
             Class<? extends WorkflowCode<I, O>> type, String key, I input) {
+        return start(type, key, input, StartOptions.DEFAULT);
+    }
+
+    @Override
+    public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
+            Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
         WorkflowType workflow = catalog.require(type);
         WorkflowEngine target = engine();
         Names.check("workflow execution", key);
         Bytes encoded = workflow.encodeInput(input);
         try {
-            return new Handle<>(workflow, key, target.start(workflow, key, encoded));
+            return new Handle<>(workflow, key, target.start(workflow, key, encoded, launch(options, null)));
         } catch (ServiceException refused) {
             if (refused.reason() != ServiceException.Reason.CONFLICT) {
                 throw refused;
@@ -57,9 +75,71 @@ public final class WorkflowClient implements Workflows {
             // Engines compare bytes, and those of an equal input change when its class gains a field.
             return target.started(workflow.name(), key)
                     .filter(first -> workflow.sameInput(first.input(), encoded))
-                    .map(first -> new Handle<O>(workflow, key, first.runId()))
+                    .map(first -> new Handle<O>(workflow, key, new WorkflowEngine.Launched(first.runId(), false)))
                     .orElseThrow(() -> refused);
         }
+    }
+
+    private WorkflowEngine.Launch launch(StartOptions options, WorkflowEngine.@Nullable Message signal) {
+        return new WorkflowEngine.Launch(
+                Objects.requireNonNull(options, "options"),
+                catalog.contexts().capture(catalog.monitor().tracer()),
+                signal);
+    }
+
+    @Override
+    public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> signalWithStart(
+            Class<? extends WorkflowCode<I, O>> type,
+            String key,
+            I input,
+            String signal,
+            Object value,
+            @Nullable String idempotencyKey,
+            StartOptions options) {
+        WorkflowType workflow = catalog.require(type);
+        WorkflowEngine target = engine();
+        Names.check("workflow execution", key);
+        Bytes encoded = encodeSignal(signal, value, idempotencyKey);
+        var first = new WorkflowEngine.Message(signal, encoded, Objects.requireNonNullElse(idempotencyKey, ""));
+        return new Handle<>(
+                workflow, key, target.start(workflow, key, workflow.encodeInput(input), launch(options, first)));
+    }
+
+    private Bytes encodeSignal(String name, Object value, @Nullable String idempotencyKey) {
+        Names.check("signal", name);
+        if (idempotencyKey != null) {
+            Names.check("signal's idempotency key", idempotencyKey);
+        }
+        return catalog.payloads()
+                .typed("signal '" + name + "'", Objects.requireNonNull(value, "the value of a signal"));
+    }
+
+    @Override
+    public WorkflowPage search(WorkflowSearch search) {
+        return engine().search(search);
+    }
+
+    @Override
+    public List<WorkflowSearch.Count> counts() {
+        Map<String, Map<WorkflowState, Long>> sums = new TreeMap<>();
+        for (WorkflowSearch.Count count : engine().counts()) {
+            sums.computeIfAbsent(count.type(), type -> new EnumMap<>(WorkflowState.class))
+                    .merge(count.state(), count.count(), Long::sum);
+        }
+        List<WorkflowSearch.Count> counts = new ArrayList<>();
+        sums.forEach((type, states) ->
+                states.forEach((state, sum) -> counts.add(new WorkflowSearch.Count(type, state, sum))));
+        return counts;
+    }
+
+    @Override
+    public WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
+        return BulkActions.apply(engine(), action, page, dryRun);
+    }
+
+    @Override
+    public Optional<WorkflowMismatch> verify(String history) {
+        return engine().verify(history);
     }
 
     @Override
@@ -135,12 +215,95 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public void signal(String name, Object value, @Nullable String idempotencyKey) {
-            Names.check("signal", name);
-            if (idempotencyKey != null) {
-                Names.check("signal's idempotency key", idempotencyKey);
+            engine().signal(type, key, name, encodeSignal(name, value, idempotencyKey), idempotencyKey);
+        }
+
+        @Override
+        public <R> R request(
+                String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
+                throws InterruptedException, TimeoutException {
+            WorkflowEngine target = engine();
+            String id =
+                    idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
+            Bytes encoded = Payloads.Signal.of(encodeSignal(name, value, idempotencyKey))
+                    .asRequest(id);
+            Optional<WorkflowEngine.Answer> found = Blocking.during(() -> Optional.ofNullable(
+                    target.request(type, key, new WorkflowEngine.Message(name, encoded, id), limit)));
+            WorkflowEngine.Answer answer =
+                    found.orElseThrow(() -> new TimeoutException(this + " has not answered the request '" + name
+                            + "' within " + limit + ". The request stays: repeat the call only with the same key"));
+            if (answer.refusal() != null) {
+                throw new RequestRefusedException(answer.refusal());
             }
-            Bytes encoded = catalog.payloads().signal(name, Objects.requireNonNull(value, "the value of a signal"));
-            engine().signal(type, key, name, encoded, idempotencyKey);
+            return catalog.payloads().checked("the answer to '" + name + "'", answerType, answer.value());
+        }
+
+        @Override
+        public <T> Optional<T> published(String name, Class<T> valueType) {
+            try {
+                return awaitPublished(name, valueType, value -> true, Duration.ZERO);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CallInterruptedException("a read", null);
+            }
+        }
+
+        @Override
+        public <T> Optional<T> awaitPublished(
+                String name, Class<T> valueType, Predicate<? super T> condition, Duration limit)
+                throws InterruptedException {
+            WorkflowEngine target = engine();
+            Names.check("published value", name);
+            Host host = catalog.monitor().host();
+            long deadline = Waits.deadline(host, limit);
+            for (Bytes known = null; ; ) {
+                Bytes seen = known;
+                WorkflowEngine.Published found =
+                        Blocking.during(() -> target.published(type, key, name, seen, Waits.left(host, deadline)));
+                known = found.value();
+                Optional<T> value = Optional.ofNullable(known)
+                        .map(bytes ->
+                                catalog.payloads().checked("the published value '" + name + "'", valueType, bytes))
+                        .filter(condition);
+                if (value.isPresent()
+                        || found.closed()
+                        || !Waits.left(host, deadline).isPositive()) {
+                    return value;
+                }
+            }
+        }
+
+        @Override
+        public WorkflowDetails details() {
+            return engine().details(type, key);
+        }
+
+        @Override
+        public String export() {
+            return engine().export(type, key);
+        }
+
+        @Override
+        public void retry() {
+            engine().retry(type, key, -1);
+        }
+
+        @Override
+        public void retry(int slot) {
+            if (slot < 0) {
+                throw new IllegalArgumentException("a retry from slot " + slot + ": use a slot of the history");
+            }
+            engine().retry(type, key, slot);
+        }
+
+        @Override
+        public void restart() {
+            engine().restart(type, key);
+        }
+
+        @Override
+        public void delete() {
+            engine().delete(type, key);
         }
 
         @Override
@@ -166,17 +329,22 @@ public final class WorkflowClient implements Workflows {
 
     private final class Handle<O extends @Nullable Object> extends Execution implements WorkflowHandle<O> {
         private final WorkflowType workflow;
-        private final @Nullable String runId;
+        private final WorkflowEngine.@Nullable Launched launched;
 
-        Handle(WorkflowType workflow, String key, @Nullable String runId) {
+        Handle(WorkflowType workflow, String key, WorkflowEngine.@Nullable Launched launched) {
             super(workflow.name(), key);
             this.workflow = workflow;
-            this.runId = runId;
+            this.launched = launched;
         }
 
         @Override
         public String runId() {
-            return runId != null ? runId : describe().runId();
+            return launched != null ? launched.runId() : describe().runId();
+        }
+
+        @Override
+        public boolean created() {
+            return launched != null && launched.created();
         }
 
         @Override

@@ -3,13 +3,17 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +47,56 @@ public interface WorkflowEngine {
      */
     record Started(String runId, Bytes input) {}
 
-    /** Starts an execution unless one with the same key and input exists, and returns its run id. */
-    String start(WorkflowType type, String key, Bytes input);
+    /**
+     * What a start asks for besides its input.
+     *
+     * @param options the caller's options
+     * @param context the values of the context carriers
+     * @param signal a signal that a new execution has from its beginning, or null
+     */
+    record Launch(
+            StartOptions options,
+            SortedMap<String, String> context,
+            @Nullable Message signal) {}
+
+    /**
+     * A request, or the signal of a {@code signalWithStart}.
+     *
+     * @param name its name
+     * @param value its encoded value
+     * @param idempotencyKey its key, or the empty string
+     */
+    record Message(String name, Bytes value, String idempotencyKey) {}
+
+    /**
+     * The outcome of a start.
+     *
+     * @param runId the id of the execution
+     * @param created whether this call has created it
+     */
+    record Launched(String runId, boolean created) {}
+
+    /**
+     * The answer to a request.
+     *
+     * @param value the encoded answer, or no bytes
+     * @param refusal why the request was refused, or null
+     */
+    record Answer(Bytes value, @Nullable String refusal) {}
+
+    /**
+     * A published value.
+     *
+     * @param value its bytes, or null if there is none
+     * @param closed whether the execution has ended, so that the value is final
+     */
+    record Published(@Nullable Bytes value, boolean closed) {}
+
+    /**
+     * Starts an execution unless one with the same key and input exists. With a signal, an open execution of any input
+     * gets that signal instead.
+     */
+    Launched start(WorkflowType type, String key, Bytes input, Launch launch);
 
     /** Returns how an execution was started, or empty if the engine no longer has its input. */
     Optional<Started> started(String type, String key);
@@ -72,6 +124,58 @@ public interface WorkflowEngine {
 
     /** Returns a page of executions. */
     WorkflowPage list(WorkflowQuery query);
+
+    /** Returns a page of executions, the latest start first. */
+    default WorkflowPage search(WorkflowSearch search) {
+        throw Refusals.unsupported("search");
+    }
+
+    /** Returns the numbers of executions, in any order. */
+    default List<WorkflowSearch.Count> counts() {
+        throw Refusals.unsupported("counts");
+    }
+
+    /** Returns an execution with its values. */
+    default WorkflowDetails details(String type, String key) {
+        throw Refusals.unsupported("details");
+    }
+
+    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
+    default void retry(String type, String key, int slot) {
+        throw Refusals.unsupported("retry");
+    }
+
+    /** Runs a closed or parked execution again. */
+    default void restart(String type, String key) {
+        throw Refusals.unsupported("restart");
+    }
+
+    /** Deletes a closed execution. */
+    default void delete(String type, String key) {
+        throw Refusals.unsupported("delete");
+    }
+
+    /** Returns a published value once it differs from the known one or is final, or at the limit. */
+    default Published published(String type, String key, String name, @Nullable Bytes known, Duration limit)
+            throws InterruptedException {
+        throw Refusals.unsupported("published");
+    }
+
+    /** Adds a request once for each key, which is also in its value, and returns its answer or null at the limit. */
+    default @Nullable Answer request(String type, String key, Message request, Duration limit)
+            throws InterruptedException {
+        throw Refusals.unsupported("request");
+    }
+
+    /** Returns the history of an execution as text. */
+    default String export(String type, String key) {
+        throw Refusals.unsupported("export");
+    }
+
+    /** Replays an exported history without effects. */
+    default Optional<WorkflowMismatch> verify(String history) {
+        throw Refusals.unsupported("the replay of an exported history");
+    }
 
     /** Replays the open executions without effects, and returns those that do not match or draw a warning. */
     List<WorkflowMismatch> verify();

@@ -1,15 +1,18 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.ConfigKeys;
+import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.ActivityContext;
+import io.muster.spi.Tracer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +27,14 @@ public final class WorkflowMonitor {
     private final ActivitySlots slots;
     private final CodeWatchdog watchdog;
     private final Driver driver;
+    private final String startedAt;
+    private final AtomicLong lastId = new AtomicLong();
 
     /** Starts the monitor of a node. */
     public WorkflowMonitor(MusterNode node, WorkflowCatalog catalog) {
         this.node = node;
         this.catalog = catalog;
+        this.startedAt = node.host().clock().millis() + "." + node.host().nanoTime();
         this.log = new LogLimiter(node.host());
         long capacity = node.config()
                 .number(ConfigKeys.named("muster.workflow.max-activities"))
@@ -44,6 +50,19 @@ public final class WorkflowMonitor {
     /** Returns the slots of this node's activities. */
     public ActivitySlots slots() {
         return slots;
+    }
+
+    Host host() {
+        return node.host();
+    }
+
+    Tracer tracer() {
+        return node.telemetry().tracer();
+    }
+
+    /** Returns a text that no other call on any node returns, and that is no valid idempotency key of a caller. */
+    String newId() {
+        return "\t" + node.id() + "/" + startedAt + "/" + lastId.incrementAndGet();
     }
 
     CodeWatchdog watchdog() {

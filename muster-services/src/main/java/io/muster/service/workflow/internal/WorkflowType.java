@@ -77,7 +77,22 @@ public final class WorkflowType {
 
     /** Returns an encoded input as text. */
     public String print(Bytes encoded) {
-        return "(" + input(encoded) + ")";
+        return "(" + (input.sensitiveFields().isEmpty() ? input(encoded) : input.toJson(encoded.array(), Set.of()))
+                + ")";
+    }
+
+    /** Returns the class of the workflow. */
+    public Class<?> codeClass() {
+        return type;
+    }
+
+    /** Returns the codec of the input. */
+    public TypeCodec<Object> inputCodec() {
+        return input;
+    }
+
+    TypeCodec<Object> resultCodec() {
+        return result;
     }
 
     /** Returns whether two encoded inputs are equal values of today's input class. */
@@ -92,8 +107,14 @@ public final class WorkflowType {
     /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */
     public Ending run(Steps steps, Bytes encodedInput) {
         try {
-            return instances.with(
-                    code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput));
+            Runnable removeContext = catalog.contexts().restore(steps.context());
+            try {
+                return instances
+                        .with(code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput))
+                        .masking(input.secrets(encodedInput.array()));
+            } finally {
+                removeContext.run();
+            }
         } catch (Exception e) {
             return new Ending.Parked(
                     "the workflow's instance failed: " + Fault.of(e).text(), e, -1);

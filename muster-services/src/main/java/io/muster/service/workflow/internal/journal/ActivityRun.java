@@ -16,6 +16,8 @@ import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.spi.Tracer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,8 @@ final class ActivityRun {
     private final ActivityType type;
     private final Step step;
     private final Attempt attempt;
+    private final Duration limit;
+    private volatile List<String> secrets = List.of();
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean finished;
     private volatile @Nullable String refusal;
@@ -49,6 +53,7 @@ final class ActivityRun {
     private @Nullable Thread inCode;
 
     private long deadline;
+    private @Nullable Long begunAt;
     private boolean timedOut;
 
     /** When the attempt began to wait for a slot, or null. */
@@ -57,27 +62,67 @@ final class ActivityRun {
     /**
      * The step that an attempt belongs to.
      *
-     * @param serial the number of its run
+     * @param key its execution
+     * @param run the row of that execution
      * @param slot its position in the journal
      * @param type its activity
-     * @param arguments what the journal keeps of its arguments, or null
-     * @param forgiven its attempts before the latest resumption
+     * @param arguments what the journal keeps of its arguments
+     * @param row its row, or null before its first outcome
+     * @param checkpoint the progress of its earlier attempts, or null
      */
     record Step(
-            long serial,
+            RunKey key,
+            Execution run,
             int slot,
             ActivityType type,
-            @Nullable RecordedArguments arguments,
-            int forgiven) {}
+            RecordedArguments arguments,
+            @Nullable Slot row,
+            @Nullable Bytes checkpoint) {
+        long serial() {
+            return run.serial();
+        }
 
-    ActivityRun(JournalWorker worker, RunWriter writer, Wakeup wakeup, Step step, Attempt attempt) {
+        int attempt() {
+            return row == null ? 1 : row.attempts() + 1;
+        }
+
+        /** Returns the attempts before the latest resumption. */
+        int forgiven() {
+            return row == null ? 0 : row.forgiven();
+        }
+
+        Duration elapsed() {
+            return row == null ? Duration.ZERO : row.elapsed();
+        }
+    }
+
+    ActivityRun(JournalWorker worker, RunWriter writer, Wakeup wakeup, Step step) {
         this.worker = worker;
         this.host = worker.leader().node().host();
         this.writer = writer;
         this.wakeup = wakeup;
         this.type = step.type();
         this.step = step;
-        this.attempt = attempt;
+        this.limit = type.timeout(step.elapsed());
+        Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp);
+        this.attempt = new Attempt(
+                step.run().stepKey(step.slot(), step.row()),
+                step.attempt(),
+                worker.leader().token(),
+                step.key().key(),
+                null,
+                new Attempt.Environment(
+                        worker.engine().catalog(), step.run().extras().given().context(), heartbeats));
+    }
+
+    private synchronized boolean givenUp() {
+        return timedOut || decided.get();
+    }
+
+    private synchronized JournalCommand.Timing timing() {
+        long nanos = begunAt == null ? 0 : host.nanoTime() - begunAt;
+        return new JournalCommand.Timing(
+                Duration.ofNanos(nanos).toMillis(), worker.leader().node().id());
     }
 
     /** Returns whether the attempt has waited for a slot long enough for an operator to wonder. */
@@ -96,11 +141,12 @@ final class ActivityRun {
         return refusal;
     }
 
-    void run(Bytes arguments, String trace) throws InterruptedException {
+    void run(Bytes arguments) throws InterruptedException {
         try {
+            secrets = type.secrets(arguments);
             Duration pause = FIRST_STALL;
             boolean noted = false;
-            SqlSteps.Result result = once(arguments, trace);
+            SqlSteps.Result result = once(arguments);
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 // One quick repetition, as after a deadlock, is not worth an entry.
                 if (!noted && pause.compareTo(FIRST_STALL) > 0) {
@@ -110,7 +156,7 @@ final class ActivityRun {
                 }
                 host.sleep(pause);
                 pause = Waits.min(pause.multipliedBy(2), LONGEST_STALL);
-                result = once(arguments, trace);
+                result = once(arguments);
             }
             if (result instanceof SqlSteps.Foreign foreign) {
                 refusal = "activity '" + type.name() + "' in slot " + step.slot() + ": " + foreign.reason();
@@ -128,7 +174,7 @@ final class ActivityRun {
     }
 
     /** Returns null, without an attempt, if the journal has no room for a result. */
-    private SqlSteps.@Nullable Result once(Bytes arguments, String trace) throws InterruptedException {
+    private SqlSteps.@Nullable Result once(Bytes arguments) throws InterruptedException {
         ActivitySlots slots = worker.engine().catalog().monitor().slots();
         queuedAt = host.nanoTime();
         ActivitySlots.Slot slot = slots.acquire(blocked -> worker.blocked(step.serial(), blocked));
@@ -140,7 +186,7 @@ final class ActivityRun {
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
             }
-            Tracer.Span span = worker.engine().telemetry().activity(trace, type, attempt);
+            Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
             Runnable deactivate = span.activate();
             SqlSteps.Result result = new SqlSteps.Fenced();
             try {
@@ -153,7 +199,7 @@ final class ActivityRun {
                         switch (result) {
                             case SqlSteps.Committed committed -> null;
                             case SqlSteps.Failed failed ->
-                                Fault.of(failed.cause()).text();
+                                Fault.of(failed.cause()).masking(secrets).text();
                             case SqlSteps.Stalled stalled -> stalled.reason();
                             case SqlSteps.Foreign foreign -> foreign.reason();
                             case SqlSteps.Fenced fenced -> "another node has taken over";
@@ -174,7 +220,7 @@ final class ActivityRun {
                     worker.leader().shard().name(),
                     attempt.token(),
                     SQL_PREFIX + attempt.key(),
-                    type.options().timeout(),
+                    limit,
                     operation(arguments));
             return worker.engine().sql().run(sqlStep, connection -> {
                 Bytes result = type.attempt(arguments, attempt.with(connection));
@@ -192,15 +238,14 @@ final class ActivityRun {
     }
 
     private SqlOperation operation(Bytes arguments) {
-        RecordedArguments recorded = step.arguments();
         return new SqlOperation(
                 SqlOperation.digest(type.name()),
                 SqlOperation.digest(arguments),
-                recorded == null ? 0 : recorded.code(),
+                step.arguments().code(),
                 worker.leader().recovery(),
                 worker.leader().level() < 2
                         ? SqlOperation.Mode.UNRECORDED
-                        : recorded == null ? SqlOperation.Mode.UNCHECKED_INPUT : SqlOperation.Mode.CHECKED);
+                        : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT);
     }
 
     /** Runs before the commit, because SQL whose result the log refuses must not take effect. */
@@ -224,7 +269,8 @@ final class ActivityRun {
         }
         synchronized (this) {
             inCode = decided.get() ? null : Thread.currentThread();
-            deadline = Waits.deadline(host, type.options().timeout());
+            deadline = Waits.deadline(host, limit);
+            begunAt = host.nanoTime();
             return inCode != null;
         }
     }
@@ -236,7 +282,7 @@ final class ActivityRun {
     }
 
     private SqlSteps.Failed timeout() {
-        return new SqlSteps.Failed(type.timedOut());
+        return new SqlSteps.Failed(type.timedOut(limit));
     }
 
     /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
@@ -247,7 +293,7 @@ final class ActivityRun {
         }
         synchronized (this) {
             if (inCode == null) {
-                return type.options().timeout();
+                return limit;
             }
             Duration left = Waits.left(host, deadline);
             if (left.isPositive()) {
@@ -291,19 +337,28 @@ final class ActivityRun {
             // The shutdown may have caused it, so the next leader repeats the attempt.
             return;
         }
-        Optional<Duration> retry =
-                cause == null ? Optional.empty() : type.retryAfter(attempt.attempt() - step.forgiven(), cause);
+        JournalCommand.Timing timing = timing();
+        Optional<Duration> retry = cause == null
+                ? Optional.empty()
+                : type.retryAfter(
+                        attempt.attempt() - step.forgiven(),
+                        step.elapsed().plusMillis(timing.millis()),
+                        attempt.key(),
+                        cause);
+        Fault fault = cause == null ? null : type.fault(cause).masking(secrets);
         writer.write(new JournalCommand.Attempted(
                 step.slot(),
                 type.name(),
                 attempt.attempt(),
                 result instanceof SqlSteps.Committed committed ? committed.result() : Bytes.EMPTY,
-                cause == null ? null : type.fault(cause),
+                fault,
                 retry.map(Duration::toMillis).orElse(-1L),
-                step.arguments()));
+                step.arguments(),
+                timing));
         worker.engine().telemetry().attempted(type, cause == null);
-        if (cause != null) {
-            worker.engine().catalog().monitor().attemptFailed(type, attempt, cause, retry);
+        if (cause != null && fault != null) {
+            Throwable logged = secrets.isEmpty() ? cause : Objects.requireNonNull(fault.recorded());
+            worker.engine().catalog().monitor().attemptFailed(type, attempt, logged, retry);
         }
     }
 }

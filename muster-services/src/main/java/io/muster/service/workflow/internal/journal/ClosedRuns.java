@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -34,6 +36,9 @@ final class ClosedRuns extends Rows {
     /** The heap bytes of an {@link Entry} with its key and its two tree nodes, without the characters of the key. */
     private static final int INDEX_BYTES = 220;
 
+    /** The heap bytes of its item in the search index. Command level 1 does not count them. */
+    private static final int LISTING_BYTES = 80;
+
     private static final TypeCodec<Row> ROWS = ServiceCodecs.of(Row.class);
     private static final TypeCodec<JournalTables.Copy> BODIES = ServiceCodecs.of(JournalTables.Copy.class);
     private static final Comparator<Entry> BY_EXPIRY =
@@ -42,6 +47,7 @@ final class ClosedRuns extends Rows {
     private final ClosedStore store;
     private final String group;
     private final Counter allowance;
+    private final SearchIndex search;
     private final Map<WorkflowState, TreeMap<RunKey, Entry>> byState = new EnumMap<>(WorkflowState.class);
     private final TreeSet<Entry> withJournal = new TreeSet<>(BY_EXPIRY);
     private final TreeSet<Entry> withoutJournal = new TreeSet<>(BY_EXPIRY);
@@ -57,7 +63,16 @@ final class ClosedRuns extends Rows {
     private long bodyBytes;
 
     /** The stored form of an execution; {@code journal} tells that its body has steps or details to drop. */
-    record Row(RunKey key, WorkflowState state, long expires, boolean journal, Bytes body) {}
+    record Row(
+            RunKey key,
+            WorkflowState state,
+            long expires,
+            boolean journal,
+            Bytes body,
+            @Added(level = 2) @Nullable Listing listing) {}
+
+    /** What searches need of an execution, so that loading a snapshot decodes no body. */
+    record Listing(long started, SortedMap<String, String> attributes) {}
 
     /** What the heap holds of a row: {@code body} is null if the body is the blob. */
     private record Entry(
@@ -68,7 +83,9 @@ final class ClosedRuns extends Rows {
             long digest,
             int size,
             @Nullable Bytes body,
-            long blob) {}
+            long blob,
+            SearchIndex.Item item,
+            boolean listed) {}
 
     /** The rows of a snapshot, until they have been written. */
     private static final class Capture {
@@ -76,7 +93,8 @@ final class ClosedRuns extends Rows {
     }
 
     /** The allowance is the replicated number of body bytes that do not count against the shard's limit. */
-    ClosedRuns(ClosedStore store, String group, Counter allowance) {
+    ClosedRuns(ClosedStore store, String group, Counter allowance, SearchIndex search) {
+        this.search = search;
         this.store = store;
         this.group = group;
         this.allowance = allowance;
@@ -128,7 +146,15 @@ final class ClosedRuns extends Rows {
     private Row row(Entry entry) {
         Bytes body =
                 entry.body() != null ? entry.body() : Bytes.of(store.blobs().get(group, entry.blob()));
-        Row row = new Row(entry.key(), entry.state(), entry.expires(), entry.journal(), body);
+        Row row = new Row(
+                entry.key(),
+                entry.state(),
+                entry.expires(),
+                entry.journal(),
+                body,
+                entry.listed()
+                        ? new Listing(entry.item().started(), entry.item().attributes())
+                        : null);
         if (entry.body() == null && ROWS.digest(row) != entry.digest()) {
             throw new IllegalStateException("the store has a damaged copy of workflow " + entry.key()
                     + ": check the disk, and restart the node, which builds the store again");
@@ -136,7 +162,8 @@ final class ClosedRuns extends Rows {
         return row;
     }
 
-    void add(RunKey key, JournalTables.Copy copy) {
+    /** Adds an execution; {@code listed} is false for the form of command level 1. */
+    void add(RunKey key, JournalTables.Copy copy, boolean listed) {
         Execution run = copy.execution();
         long expires = run.updated() + run.origin().spec().retention();
         Bytes body;
@@ -147,13 +174,16 @@ final class ClosedRuns extends Rows {
                 throw tooLarge;
             }
             // Command level 1 puts no bound on the results of parallel steps, and an exception would halt the replica.
-            add(key, new JournalTables.Copy(run.withoutDetails(), Map.of()));
+            add(key, new JournalTables.Copy(run.withoutDetails(), Map.of(), null), listed);
             return;
         }
-        add(new Row(key, run.state(), expires, !copy.slots().isEmpty() || run.hasDetails(), body));
+        boolean droppable = !copy.slots().isEmpty() || run.hasDetails() || copy.attached() != null;
+        Listing listing =
+                new Listing(run.origin().started(), run.extras().given().attributes());
+        add(new Row(key, run.state(), expires, droppable, body, listed ? listing : null), listing);
     }
 
-    private void add(Row row) {
+    private void add(Row row, Listing listing) {
         freeUnneeded();
         RunKey key = new RunKey(row.key().type().intern(), row.key().key());
         boolean onDisk = store.onDisk();
@@ -165,13 +195,24 @@ final class ClosedRuns extends Rows {
                 ROWS.digest(row),
                 row.body().size(),
                 onDisk ? null : row.body(),
-                onDisk ? store.blobs().put(group, row.body().array()) : 0);
+                onDisk ? store.blobs().put(group, row.body().array()) : 0,
+                new SearchIndex.Item(
+                        listing.started(),
+                        key,
+                        listing.attributes().isEmpty() ? Collections.emptySortedMap() : listing.attributes()),
+                row.listing() != null);
+        search.add(entry.item(), entry.state());
         byState.computeIfAbsent(row.state(), state -> new TreeMap<>()).put(key, entry);
         (entry.journal() ? withJournal : withoutJournal).add(entry);
         count(entry, 1);
     }
 
+    void delete(RunKey key) {
+        remove(Objects.requireNonNull(entry(key)));
+    }
+
     private void remove(Entry entry) {
+        search.remove(entry.item(), entry.state());
         Objects.requireNonNull(byState.get(entry.state())).remove(entry.key());
         (entry.journal() ? withJournal : withoutJournal).remove(entry);
         count(entry, -1);
@@ -183,7 +224,13 @@ final class ClosedRuns extends Rows {
 
     private void count(Entry entry, int sign) {
         digest += sign * entry.digest();
-        indexBytes += (long) sign * (INDEX_BYTES + entry.key().key().length());
+        indexBytes += (long) sign
+                * (INDEX_BYTES
+                        + entry.key().key().length()
+                        + (entry.listed()
+                                ? LISTING_BYTES
+                                        + SearchIndex.weight(entry.item().attributes())
+                                : 0));
         bodyBytes += (long) sign * entry.size();
     }
 
@@ -212,7 +259,7 @@ final class ClosedRuns extends Rows {
         long before = bodyBytes;
         Execution run = copy(entry).execution();
         remove(entry);
-        add(entry.key(), new JournalTables.Copy(run.withoutDetails(), Map.of()));
+        add(entry.key(), new JournalTables.Copy(run.withoutDetails(), Map.of(), null), entry.listed());
         return before - bodyBytes;
     }
 
@@ -277,8 +324,15 @@ final class ClosedRuns extends Rows {
     @Override
     protected void load(Unpacker in) {
         for (int left = in.array(); left > 0; left--) {
-            add(Objects.requireNonNull(ROWS.read(in)));
+            Row row = Objects.requireNonNull(ROWS.read(in));
+            add(row, row.listing() != null ? row.listing() : listingOfLevel1(row));
         }
         in.end();
+    }
+
+    private static Listing listingOfLevel1(Row row) {
+        Execution run =
+                Objects.requireNonNull(BODIES.decode(row.body().array())).execution();
+        return new Listing(run.origin().started(), Collections.emptySortedMap());
     }
 }

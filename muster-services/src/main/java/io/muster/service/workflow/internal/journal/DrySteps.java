@@ -2,7 +2,9 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,7 @@ final class DrySteps extends ReplaySteps {
     private @Nullable String warning;
 
     DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
-        super(workflow, key, journal.execution().origin());
+        super(workflow, key, journal.execution());
         this.journal = journal;
     }
 
@@ -49,7 +51,22 @@ final class DrySteps extends ReplaySteps {
     }
 
     @Override
-    void compensating() {}
+    void compensating(Extras.Compensations compensations) {}
+
+    @Override
+    public boolean replaying() {
+        return true;
+    }
+
+    @Override
+    public void publish(String name, Bytes value) {
+        check();
+    }
+
+    @Override
+    public void answer(String request, WorkflowEngine.Answer answer) {
+        check();
+    }
 
     @Override
     public void withdraw(int slot) {
@@ -81,6 +98,12 @@ final class DrySteps extends ReplaySteps {
     @Override
     Slot await(int slot) {
         Slot row = recorded(slot);
+        boolean cutOff =
+                execution().state() == WorkflowState.TERMINATED && row != null && row.phase() == Slot.Phase.CANCELLED;
+        if (cutOff) {
+            // The termination has ended this step, and the code never saw that.
+            throw suspend();
+        }
         if (row != null && row.done()) {
             return row;
         }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param details the estimated size of the journal's arguments and stack traces
  * @param compensating whether the journal has a step of a compensation
  * @param cut where a cancellation has cut off the code of a parked run, or null
- * @param fault the exception that has failed the execution, or null
+ * @param fault the exception that has failed or parked the execution, or null
  * @param firstInput the input that the execution was started with, once {@code origin} no longer has it; or null
+ * @param lastWait the slot that the code has waited for since its latest step, plus one; or 0
+ * @param storedExtras the data that few executions have, or null
  */
 record Execution(
         Origin origin,
@@ -46,7 +49,9 @@ record Execution(
         @Added(level = 2) boolean compensating,
         @Added(level = 2) @Nullable Cut cut,
         @Added(level = 2) @Nullable Fault fault,
-        @Added(level = 2) @Nullable Bytes firstInput) {
+        @Added(level = 2) @Nullable Bytes firstInput,
+        @Added(level = 2) int lastWait,
+        @Added(level = 2) @Nullable Extras storedExtras) {
     enum Cancel {
         NONE,
         REQUESTED,
@@ -79,7 +84,7 @@ record Execution(
 
     record Await(int slot, Mode mode) {}
 
-    static Execution started(Origin origin) {
+    static Execution started(Origin origin, Extras extras) {
         return new Execution(
                 origin,
                 WorkflowState.RUNNING,
@@ -98,17 +103,19 @@ record Execution(
                 false,
                 null,
                 null,
-                null);
+                null,
+                0,
+                extras.stored());
     }
 
     /** Returns whether a closed execution keeps more than a full shard can afford. */
     boolean hasDetails() {
-        return fault != null || firstInput != null;
+        return fault != null || firstInput != null || origin.spec().input().size() > 0;
     }
 
     Execution withoutDetails() {
         return new Execution(
-                origin,
+                origin.withInput(Bytes.EMPTY, null),
                 state,
                 cancel,
                 await,
@@ -125,7 +132,9 @@ record Execution(
                 compensating,
                 cut,
                 null,
-                null);
+                null,
+                lastWait,
+                extras().with(extras().compensations(), null).stored());
     }
 
     /** Returns the input that the execution was started with, or null if it is no longer kept. */
@@ -137,8 +146,43 @@ record Execution(
     /** Returns the letter that reports the end of this closed execution to its parent. */
     JournalCommand.ChildEnded endFor(Origin.Parent parent, RunKey key, boolean identified) {
         Fault why = state == WorkflowState.COMPLETED ? null : new Fault(state.name(), failure).causedBy(fault);
-        JournalCommand.Child child = identified ? new JournalCommand.Child(key.type(), origin.inputHash()) : null;
+        JournalCommand.Child child =
+                identified ? new JournalCommand.Child(key.type(), origin.inputHash(), parent.round()) : null;
         return new JournalCommand.ChildEnded(parent.serial(), parent.slot(), result, why, child);
+    }
+
+    Extras extras() {
+        return storedExtras == null ? Extras.NONE : storedExtras;
+    }
+
+    /** Returns the input of the current run, or null if it is no longer kept. No encoded value is empty. */
+    @Nullable
+    Bytes runInput() {
+        Bytes input = origin.spec().input();
+        return input.size() > 0 ? input : origin.generation() == 0 ? firstInput : null;
+    }
+
+    /** Returns whether the code has begun to compensate. */
+    boolean undoes() {
+        return compensating || retry >= 0 || cut != null;
+    }
+
+    /** Returns the number of slots before those of the compensations. */
+    int ownSteps() {
+        Extras.Compensations compensations = extras().compensations();
+        return compensations == null ? length : Math.min(length, compensations.firstSlot());
+    }
+
+    /** Returns the key of an activity or a child, given its row if it has one. */
+    String stepKey(int slot, @Nullable Slot row) {
+        String key = origin.stepKey(slot, row == null ? extras().round() : row.round());
+        boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
+        // Activities without an outcome may have used the slots after a cut, and their keys must not be used again.
+        return cut != null && slot > cut.slot() && !child ? key + "c" : key;
+    }
+
+    SearchIndex.Item item(RunKey key) {
+        return new SearchIndex.Item(origin.started(), key, extras().given().attributes());
     }
 
     long serial() {
@@ -154,6 +198,8 @@ record Execution(
                 + stall.length()
                 + failure.length()
                 + result.size()
-                + (firstInput == null ? 0 : firstInput.size());
+                + (firstInput == null ? 0 : firstInput.size())
+                + (fault == null ? 0 : fault.detailWeight())
+                + (storedExtras == null ? 0 : storedExtras.weight());
     }
 }

@@ -4,16 +4,64 @@ import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of the workflow part of a shard. Times are in milliseconds. */
 sealed interface JournalCommand {
     /** Starts an execution, unless its key is taken. */
-    record Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent)
-            implements JournalCommand {}
+    record Start(
+            RunKey key,
+            Origin.Spec spec,
+            long inputHash,
+            Origin.@Nullable Parent parent,
+            @Added(level = 2) @Nullable Launch launch)
+            implements JournalCommand {
+        Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
+            this(key, spec, inputHash, parent, null);
+        }
+    }
+
+    /**
+     * The options of a start.
+     *
+     * @param given what the execution keeps
+     * @param delay the time before its code begins
+     * @param timeLimit the time from then to its deadline, or 0
+     * @param ifClosed what happens to a closed execution with its key
+     * @param signal its first signal, or null
+     */
+    record Launch(
+            Extras.Given given,
+            long delay,
+            long timeLimit,
+            StartOptions.IfClosed ifClosed,
+            JournalTables.@Nullable Signal signal) {}
+
+    /** Adds a signal whose sender waits for an answer, once for each id. */
+    @Added(level = 2)
+    record Request(RunKey key, String id, String name, Bytes value) implements JournalCommand {}
+
+    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
+    @Added(level = 2)
+    record Retry(RunKey key, int slot) implements JournalCommand {}
+
+    /** Runs an execution again from the top, with another version unless that is 0. */
+    @Added(level = 2)
+    record Restart(RunKey key, int version) implements JournalCommand {}
+
+    @Added(level = 2)
+    record Delete(RunKey key) implements JournalCommand {}
+
+    /** Reports fields that no node may show. */
+    @Added(level = 2)
+    record Mask(List<String> fields) implements JournalCommand {}
 
     record Signal(RunKey key, String name, Bytes value) implements JournalCommand {}
 
@@ -38,7 +86,7 @@ sealed interface JournalCommand {
             @Added(level = 2) @Nullable Child child) implements JournalCommand {}
 
     /** Identifies a child to its parent, whose slot may hold another step after a recovery. */
-    record Child(String type, long inputHash) {}
+    record Child(String type, long inputHash, int round) {}
 
     /** Asks for a child after a recovery. It answers with its end, at once if it is closed or lost. */
     @Added(level = 2)
@@ -49,11 +97,22 @@ sealed interface JournalCommand {
             long serial,
             @Nullable String status,
             Progress progress,
-            @Added(level = 2) boolean compensating) implements JournalCommand {
+            @Added(level = 2) boolean compensating,
+            @Added(level = 2) @Nullable Remarks remarks)
+            implements JournalCommand {
         Advance(long serial, @Nullable String status, Progress progress) {
-            this(serial, status, progress, false);
+            this(serial, status, progress, false, null);
         }
     }
+
+    /** What the code has done besides its step: the newly published values, and what a retry must know. */
+    record Remarks(
+            SortedMap<String, Bytes> published,
+            Extras.@Nullable Compensations compensations,
+            Extras.@Nullable RetryPoint retryPoint) {}
+
+    /** How long an attempt has taken, and where. */
+    record Timing(long millis, String node) {}
 
     /** What a run has done. */
     sealed interface Progress {
@@ -65,7 +124,7 @@ sealed interface JournalCommand {
         /** Returns a form whose text fits the smallest {@code muster.limits.command-size}. */
         default Progress shortened() {
             return switch (withoutDetails()) {
-                case Park park -> new Park(Names.shown(park.reason(), 150), park.retry());
+                case Park park -> new Park(Names.shown(park.reason(), 150), park.retry(), null);
                 case Note note -> new Note(Names.shown(note.stall(), 150));
                 case End end -> new End(end.state(), end.result(), Names.shown(end.failure(), 150), null);
                 case Attempted attempt
@@ -93,8 +152,20 @@ sealed interface JournalCommand {
             Bytes result,
             @Nullable Fault fault,
             long retryAfter,
-            @Added(level = 2) @Nullable RecordedArguments arguments)
+            @Added(level = 2) @Nullable RecordedArguments arguments,
+            @Added(level = 2) @Nullable Timing timing)
             implements Progress {
+        Attempted(
+                int slot,
+                String name,
+                int attempt,
+                Bytes result,
+                @Nullable Fault fault,
+                long retryAfter,
+                @Nullable RecordedArguments arguments) {
+            this(slot, name, attempt, result, fault, retryAfter, arguments, null);
+        }
+
         @Override
         public Progress withoutDetails() {
             return new Attempted(
@@ -144,7 +215,27 @@ sealed interface JournalCommand {
     @Added(level = 2)
     record Queued(String stall) implements Progress {}
 
-    record Park(String reason, int retry) implements Progress {}
+    record Park(
+            String reason,
+            int retry,
+            @Added(level = 2) @Nullable Fault fault) implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new Park(reason, retry, null);
+        }
+    }
+
+    /** Stores the progress of a running attempt. */
+    @Added(level = 2)
+    record Heartbeat(int slot, String name, int attempt, Bytes value, Timing timing) implements Progress {}
+
+    /** Answers a request, unless it has an answer. */
+    @Added(level = 2)
+    record Answer(String request, WorkflowEngine.Answer answer) implements Progress {}
+
+    /** Changes nothing, and only carries the status and the remarks. */
+    @Added(level = 2)
+    record Unchanged() implements Progress {}
 
     record End(
             WorkflowState state,

@@ -3,28 +3,36 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Pages;
 import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.Refusals;
+import io.muster.service.workflow.internal.SearchPages;
+import io.muster.service.workflow.internal.ValueText;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +54,7 @@ final class JournalEngine implements WorkflowEngine {
     private final SqlSteps sql;
     private final WorkflowTelemetry telemetry;
     private final Verifier verifier;
+    private final SensitiveFields sensitive;
 
     JournalEngine(
             PartClient<JournalState, JournalCommand, JournalReply> client, WorkflowCatalog catalog, SqlSteps sql) {
@@ -54,6 +63,7 @@ final class JournalEngine implements WorkflowEngine {
         this.sql = sql;
         this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
         this.verifier = new Verifier(this, client.node());
+        this.sensitive = new SensitiveFields(client, catalog.payloads().sensitiveFields());
         JournalQueries.ALL.forEach(client::serve);
     }
 
@@ -108,7 +118,11 @@ final class JournalEngine implements WorkflowEngine {
             case OK, FULL -> reply;
             case UNKNOWN -> throw Refusals.unknown(key.type(), key.key());
             case CLOSED -> throw Refusals.closed(key.type(), key.key());
-            case CONFLICT -> throw Refusals.conflict(key.type(), key.key());
+            case REFUSED -> throw Refusals.unfit(key.type(), key.key(), String.valueOf(reply.reason()));
+            case CONFLICT ->
+                throw command instanceof JournalCommand.Request
+                        ? Refusals.otherRequest(key.type(), key.key())
+                        : Refusals.conflict(key.type(), key.key());
         };
     }
 
@@ -131,9 +145,55 @@ final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
-    public String start(WorkflowType type, String name, Bytes input) {
+    public Launched start(WorkflowType type, String name, Bytes input, Launch launch) {
         RunKey key = new RunKey(type.name(), name);
+        Message signal = launch.signal();
+        if (signal != null || !launch.options().isDefault()) {
+            client.requireLevel2(shard(key), signal != null ? "signalWithStart" : "a start with options");
+        }
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, client.options().timeout());
+        while (true) {
+            Launched launched = startOnce(type, key, input, launch);
+            if (signal == null || launched.created()) {
+                return launched;
+            }
+            try {
+                String id = signal.idempotencyKey();
+                signal(key.type(), name, signal.name(), signal.value(), id.isEmpty() ? null : id);
+                return launched;
+            } catch (ServiceException e) {
+                // The execution has closed since the start found it, so the rule for a closed one applies.
+                boolean gone =
+                        e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
+                if (!gone || !Waits.left(host, deadline).isPositive()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static JournalCommand.@Nullable Launch stored(Launch launch) {
+        StartOptions options = launch.options();
+        Message signal = launch.signal();
+        if (options.isDefault() && signal == null && launch.context().isEmpty()) {
+            return null;
+        }
+        return new JournalCommand.Launch(
+                new Extras.Given(
+                        options.attributes(),
+                        launch.context(),
+                        options.deadline().map(Instant::toEpochMilli).orElse(0L),
+                        signal == null ? "" : signal.idempotencyKey()),
+                options.delay().plusNanos(999_999).toMillis(),
+                options.timeLimit().map(Duration::toMillis).orElse(0L),
+                options.ifClosed(),
+                signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()));
+    }
+
+    private Launched startOnce(WorkflowType type, RunKey key, Bytes input, Launch launch) {
         ShardId shard = shard(key);
+        sensitive.reportTo(shard);
         try {
             makeRoom(shard, input.size() + ROW_BYTES);
         } catch (OverloadedException full) {
@@ -142,11 +202,15 @@ final class JournalEngine implements WorkflowEngine {
             }
         }
         long hash = ByteBuffer.wrap(Payloads.sha256(input.array())).getLong();
-        JournalCommand start = new JournalCommand.Start(key, Origin.Spec.of(type, input), hash, null);
-        UUID runId =
-                Objects.requireNonNull(call(key, shard, start, client.options()).runId());
-        telemetry.linkStart(key, runId);
-        return runId.toString();
+        // The context must not fail a start, so it is left out while an older member would drop it.
+        boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
+        boolean absent = !level2 && read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
+        JournalCommand start =
+                new JournalCommand.Start(key, Origin.Spec.of(type, input), hash, null, level2 ? stored(launch) : null);
+        JournalReply reply = call(key, shard, start, client.options());
+        UUID runId = Objects.requireNonNull(reply.runId());
+        telemetry.linkStart(key, runId, level2 ? launch.context().get(CallContexts.TRACE_PARENT) : null);
+        return new Launched(runId.toString(), reply.created() || absent);
     }
 
     @Override
@@ -196,7 +260,11 @@ final class JournalEngine implements WorkflowEngine {
         Host host = client.node().host();
         long deadline = Waits.deadline(host, client.options().timeout());
         for (int round = 0; round == 0 || Waits.left(host, deadline).isPositive(); round++) {
-            UUID runId = admit(key, shard, signal, value);
+            JournalQueries.SignalRoom room = admit(key, shard, signal, value);
+            if (idempotencyKey != null && idempotencyKey.equals(room.firstSignalKey())) {
+                return;
+            }
+            UUID runId = room.runId();
             WriteOptions options = client.options();
             if (idempotencyKey != null) {
                 String text = runId + "/" + round + "/" + idempotencyKey;
@@ -211,8 +279,9 @@ final class JournalEngine implements WorkflowEngine {
         throw Refusals.tooManySignals(type, name);
     }
 
-    /** Refuses a signal that has no room, without a write. Returns the id of the run. */
-    private UUID admit(RunKey key, ShardId shard, String signal, Bytes value) {
+    /** Refuses a signal that has no room, without a write. */
+    private JournalQueries.SignalRoom admit(RunKey key, ShardId shard, String signal, Bytes value) {
+        sensitive.reportTo(shard);
         JournalQueries.SignalRoom room = read(
                 shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, new JournalQueries.SignalTo(key, signal));
         if (room == null) {
@@ -225,7 +294,141 @@ final class JournalEngine implements WorkflowEngine {
             }
             makeRoom(shard, value.size() + ROW_BYTES);
         }
-        return room.runId();
+        return room;
+    }
+
+    @Override
+    public @Nullable Answer request(String type, String name, Message request, Duration limit)
+            throws InterruptedException {
+        RunKey key = new RunKey(type, name);
+        ShardId shard = shard(key);
+        String id = request.idempotencyKey();
+        client.requireLevel2(shard, "a request");
+        long deadline = Waits.deadline(client.node().host(), limit);
+        JournalQueries.Standing standing = standing(key, id);
+        Attachments.Request known = standing.request();
+        if (known != null && known.hash() != Attachments.hash(request.name(), request.value())) {
+            throw Refusals.otherRequest(type, name);
+        }
+        if (known == null) {
+            admit(key, shard, request.name(), request.value());
+            JournalCommand command = new JournalCommand.Request(key, id, request.name(), request.value());
+            if (call(key, shard, command, client.options()).status() == JournalReply.Status.FULL) {
+                throw Refusals.tooManySignals(type, name);
+            }
+        }
+        if (known == null || (known.answer() == null && standing.open())) {
+            // Only a wake-up: a replica that is behind may still show an earlier run under this key.
+            do {
+                client.await(
+                        shard,
+                        JournalQueries.REQUEST,
+                        new JournalQueries.RequestOf(key, id, true),
+                        Waits.left(client.node().host(), deadline));
+                standing = standing(key, id);
+                known = standing.request();
+            } while (standing.open()
+                    && known != null
+                    && known.answer() == null
+                    && Waits.left(client.node().host(), deadline).isPositive());
+        }
+        if (known == null || (known.answer() == null && !standing.open())) {
+            throw Refusals.unanswered(type, name, request.name());
+        }
+        return known.answer();
+    }
+
+    private JournalQueries.Standing standing(RunKey key, String id) {
+        return require(key, JournalQueries.REQUEST, new JournalQueries.RequestOf(key, id, false));
+    }
+
+    /** Runs a linearizable query whose result is null if the execution does not exist. */
+    private <A, T> T require(RunKey key, ShardQuery<A, T> query, A argument) {
+        T found = read(shard(key), Consistency.LINEARIZABLE, query, argument);
+        if (found == null) {
+            throw Refusals.unknown(key.type(), key.key());
+        }
+        return found;
+    }
+
+    @Override
+    public Published published(String type, String name, String value, @Nullable Bytes known, Duration limit)
+            throws InterruptedException {
+        RunKey key = new RunKey(type, name);
+        JournalQueries.ValueOf current = new JournalQueries.ValueOf(key, value, null, false);
+        Published first = require(key, JournalQueries.PUBLISHED, current);
+        if (first.closed() || !Objects.equals(first.value(), known) || !limit.isPositive()) {
+            return first;
+        }
+        return client.await(
+                        shard(key),
+                        JournalQueries.PUBLISHED,
+                        new JournalQueries.ValueOf(key, value, known, true),
+                        limit)
+                .orElseGet(() -> require(key, JournalQueries.PUBLISHED, current));
+    }
+
+    @Override
+    public WorkflowDetails details(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        JournalQueries.Data data = require(key, JournalQueries.DATA, key);
+        return new JournalDetails(data, new ValueText(catalog, data.sensitive())).build();
+    }
+
+    @Override
+    public String export(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        return ExportedHistory.of(key, require(key, JournalQueries.COPY, key)).text();
+    }
+
+    @Override
+    public Optional<WorkflowMismatch> verify(String history) {
+        return verifier.verify(ExportedHistory.parse(history));
+    }
+
+    @Override
+    public void retry(String type, String name, int slot) {
+        RunKey key = new RunKey(type, name);
+        client.requireLevel2(shard(key), "retry");
+        call(key, new JournalCommand.Retry(key, slot));
+    }
+
+    @Override
+    public void restart(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        WorkflowType code = catalog.workflow(type);
+        client.requireLevel2(shard(key), "restart");
+        call(
+                key,
+                new JournalCommand.Restart(
+                        key, code == null ? 0 : code.options().version()));
+    }
+
+    @Override
+    public void delete(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        client.requireLevel2(shard(key), "delete");
+        call(key, new JournalCommand.Delete(key));
+    }
+
+    @Override
+    public WorkflowPage search(WorkflowSearch search) {
+        // A wrong cursor must fail here, and not on another node.
+        SearchPages.after(search);
+        Stream<WorkflowInfo> found = shards().stream()
+                .map(shard ->
+                        Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.SEARCH, search)))
+                .flatMap(infos -> infos.infos().stream());
+        return SearchPages.first(found, search.limit(), false);
+    }
+
+    @Override
+    public List<WorkflowSearch.Count> counts() {
+        return shards().stream()
+                .map(shard ->
+                        Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.COUNTS, true)))
+                .flatMap(counts -> counts.counts().stream())
+                .toList();
     }
 
     @Override

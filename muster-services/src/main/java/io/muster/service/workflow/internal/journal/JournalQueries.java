@@ -1,13 +1,18 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
+import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +36,32 @@ final class JournalQueries {
      *
      * @param bounded false if the execution is closed or awaits this signal
      */
-    record SignalRoom(UUID runId, boolean bounded, int unread) {}
+    record SignalRoom(
+            UUID runId,
+            boolean bounded,
+            int unread,
+            @Added(level = 2) @Nullable String firstSignalKey) {}
+
+    record Fields(List<String> fields) {}
+
+    record Counts(List<WorkflowSearch.Count> counts) {}
+
+    /** An execution with all that operators can see of it. */
+    record Data(
+            WorkflowInfo info,
+            JournalTables.Copy copy,
+            SortedMap<Integer, Attachments.Checkpoint> checkpoints,
+            List<String> sensitive) {}
+
+    /** Asks for a published value. With {@code waits}, it must be final or differ from the known one. */
+    record ValueOf(RunKey key, String name, @Nullable Bytes known, boolean waits) {}
+
+    record RequestOf(RunKey key, String id, boolean waits) {}
+
+    /** A request, or null if it is not known; and whether its execution can still answer. */
+    record Standing(Attachments.@Nullable Request request, boolean open) {}
+
+    private static final long UNREAD_BYTES_SHOWN = 1 << 20;
 
     static final ShardQuery<RunKey, WorkflowEngine.Snapshot> FIND =
             of("find", RunKey.class, WorkflowEngine.Snapshot.class, JournalTables::snapshot);
@@ -76,12 +106,92 @@ final class JournalQueries {
                         : new SignalRoom(
                                 run.origin().runId(),
                                 !run.state().closed() && !tables.awaits(run, signal.name()),
-                                tables.unread(signal.key()).size());
+                                tables.unread(signal.key()).size(),
+                                run.storedExtras() == null
+                                        ? null
+                                        : run.extras().given().firstSignalKey());
             });
 
-    static final List<ShardQuery<?, ?>> ALL = List.of(FIND, CLOSED, COPY, HISTORY, PAGE, KEYS, DROPPABLE, SIGNAL_ROOM);
+    /** Returns one more than the limit, if there is one. */
+    static final ShardQuery<WorkflowSearch, Infos> SEARCH = of(
+            "search",
+            WorkflowSearch.class,
+            Infos.class,
+            (tables, search) -> new Infos(tables.search.find(search, search.limit() + 1).stream()
+                    .map(key -> tables.info(key, Objects.requireNonNull(tables.find(key))))
+                    .toList()));
+
+    static final ShardQuery<Boolean, Counts> COUNTS =
+            of("counts", Boolean.class, Counts.class, (tables, none) -> new Counts(tables.search.counts()));
+
+    static final ShardQuery<Boolean, Fields> SENSITIVE =
+            of("sensitive", Boolean.class, Fields.class, (tables, none) -> new Fields(tables.attachments.sensitive()));
+
+    static final ShardQuery<RunKey, Data> DATA = of("data", RunKey.class, Data.class, JournalQueries::data);
+
+    static final ShardQuery<ValueOf, WorkflowEngine.Published> PUBLISHED = of(
+                    "published", ValueOf.class, WorkflowEngine.Published.class, JournalQueries::published)
+            .wokenBy(ValueOf::key);
+
+    static final ShardQuery<RequestOf, Standing> REQUEST = of(
+                    "request", RequestOf.class, Standing.class, JournalQueries::standing)
+            .wokenBy(RequestOf::key);
+
+    static final List<ShardQuery<?, ?>> ALL = List.of(
+            FIND,
+            CLOSED,
+            COPY,
+            HISTORY,
+            PAGE,
+            KEYS,
+            DROPPABLE,
+            SIGNAL_ROOM,
+            SEARCH,
+            COUNTS,
+            SENSITIVE,
+            DATA,
+            PUBLISHED,
+            REQUEST);
 
     private JournalQueries() {}
+
+    private static @Nullable Data data(JournalTables tables, RunKey key) {
+        Execution open = tables.executions.find(key);
+        JournalTables.Copy copy = open == null
+                ? tables.closed.find(key)
+                : tables.withJournal(
+                        open, tables.attachments.kept(key, new SignalBuffer(tables, key).oldest(UNREAD_BYTES_SHOWN)));
+        return copy == null
+                ? null
+                : new Data(
+                        tables.info(key, copy.execution()),
+                        copy,
+                        tables.attachments.checkpoints(copy.execution().serial()),
+                        tables.attachments.sensitive());
+    }
+
+    private static WorkflowEngine.@Nullable Published published(JournalTables tables, ValueOf wanted) {
+        if (tables.executions.find(wanted.key()) != null) {
+            Bytes value = tables.attachments.annex(wanted.key()).published().get(wanted.name());
+            return wanted.waits() && Objects.equals(value, wanted.known())
+                    ? null
+                    : new WorkflowEngine.Published(value, false);
+        }
+        JournalTables.Copy closed = tables.closed.find(wanted.key());
+        return closed == null
+                ? null
+                : new WorkflowEngine.Published(closed.kept().annex().published().get(wanted.name()), true);
+    }
+
+    /** A waiting caller gets null until there is an answer or a close. Its replica may not have the request yet. */
+    private static @Nullable Standing standing(JournalTables tables, RequestOf wanted) {
+        if (tables.executions.find(wanted.key()) != null) {
+            Attachments.Request request = tables.attachments.request(wanted.key(), wanted.id());
+            return wanted.waits() && (request == null || request.answer() == null) ? null : new Standing(request, true);
+        }
+        JournalTables.Copy closed = tables.closed.find(wanted.key());
+        return closed == null ? null : new Standing(closed.kept().request(wanted.id()), false);
+    }
 
     private static <A, T> ShardQuery<A, T> of(
             String name, Class<A> argument, Class<T> result, BiFunction<JournalTables, A, @Nullable T> query) {

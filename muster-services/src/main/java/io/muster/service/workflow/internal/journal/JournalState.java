@@ -7,6 +7,7 @@ import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,14 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
                     case JournalCommand.ChildEnded child ->
                         change(tables.keyOf(child.serial()), context, run -> run.childEnded(child));
                     case JournalCommand.FindChild find -> findChild(find, context);
+                    case JournalCommand.Request request -> request(request, context);
+                    case JournalCommand.Retry retry -> retry(retry, context);
+                    case JournalCommand.Restart restart -> restart(restart, context);
+                    case JournalCommand.Delete delete -> delete(delete.key());
+                    case JournalCommand.Mask mask -> {
+                        tables.attachments.addSensitive(mask.fields());
+                        yield JournalReply.OK;
+                    }
                     case JournalCommand.Trim trim -> trim(trim.bytes());
                     case JournalCommand.Allow allow -> {
                         tables.allowance.set(allow.bytes());
@@ -89,6 +98,66 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         return taken.get() ? reply : JournalReply.FULL;
     }
 
+    private JournalReply request(JournalCommand.Request request, PartContext<JournalCommand> context) {
+        RunKey key = request.key();
+        Attachments.Request known = tables.attachments.request(key, request.id());
+        long hash = Attachments.hash(request.name(), request.value());
+        if (known != null) {
+            return known.hash() == hash ? JournalReply.OK : JournalReply.CONFLICT;
+        }
+        if (tables.attachments.full(key)) {
+            return JournalReply.FULL;
+        }
+        JournalReply reply = signal(new JournalCommand.Signal(key, request.name(), request.value()), context);
+        if (reply.equals(JournalReply.OK)) {
+            tables.attachments.add(key, new Attachments.Request(request.id(), tables.serials.next(), hash, null));
+        }
+        return reply;
+    }
+
+    private JournalReply retry(JournalCommand.Retry retry, PartContext<JournalCommand> context) {
+        JournalTables.Copy copy = tables.copy(retry.key());
+        String refusal = copy == null ? null : RunRewind.refusesRetry(copy, retry.slot());
+        if (copy == null || refusal != null) {
+            return refusal == null ? JournalReply.UNKNOWN : JournalReply.refused(refusal);
+        }
+        RunRewind rewind = reopen(retry.key(), copy, context);
+        if (!rewind.retry(retry.slot())) {
+            return change(retry.key(), context, Transition::resume);
+        }
+        rewind.save();
+        return JournalReply.OK;
+    }
+
+    private JournalReply restart(JournalCommand.Restart restart, PartContext<JournalCommand> context) {
+        JournalTables.Copy copy = tables.copy(restart.key());
+        String refusal = copy == null ? null : RunRewind.refusesRestart(copy.execution());
+        if (copy == null || refusal != null) {
+            return refusal == null ? JournalReply.UNKNOWN : JournalReply.refused(refusal);
+        }
+        RunRewind rewind = reopen(restart.key(), copy, context);
+        rewind.restart(restart.version());
+        rewind.save();
+        return JournalReply.OK;
+    }
+
+    private RunRewind reopen(RunKey key, JournalTables.Copy copy, PartContext<JournalCommand> context) {
+        if (copy.execution().state().closed()) {
+            tables.reopen(key, copy);
+        }
+        return new RunRewind(tables, context, key, copy.execution());
+    }
+
+    private JournalReply delete(RunKey key) {
+        if (!tables.closed.contains(key)) {
+            return tables.executions.find(key) == null
+                    ? JournalReply.UNKNOWN
+                    : JournalReply.refused("is open: cancel or terminate it before you delete it");
+        }
+        tables.closed.delete(key);
+        return JournalReply.OK;
+    }
+
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
         Execution existing = tables.find(start.key());
         Origin.Parent parent = start.parent();
@@ -99,21 +168,59 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
             }
             fail(parent, "another execution has the key " + start.key(), context);
         }
-        if (existing != null) {
-            return existing.origin().inputHash() == start.inputHash()
-                    ? new JournalReply(JournalReply.Status.OK, existing.origin().runId())
-                    : JournalReply.CONFLICT;
+        JournalReply reply = existing == null ? null : replyOfExisting(start, existing);
+        if (reply != null) {
+            return reply;
         }
+        if (existing != null) {
+            tables.closed.delete(start.key());
+        }
+        return create(start, context);
+    }
+
+    /** Returns the reply to a start whose key is taken, or null if the start replaces that execution. */
+    private static @Nullable JournalReply replyOfExisting(JournalCommand.Start start, Execution existing) {
+        JournalReply found =
+                new JournalReply(JournalReply.Status.OK, existing.origin().runId(), false, null);
+        JournalCommand.Launch launch = start.launch();
+        boolean signals = launch != null && launch.signal() != null;
+        if (launch != null && existing.state().closed()) {
+            String signalKey = launch.given().firstSignalKey();
+            if (!signalKey.isEmpty()
+                    && signalKey.equals(existing.extras().given().firstSignalKey())) {
+                return found;
+            }
+            boolean completed = existing.state() == WorkflowState.COMPLETED;
+            if (launch.ifClosed() == StartOptions.IfClosed.REPLACE
+                    || (launch.ifClosed() == StartOptions.IfClosed.REPLACE_UNLESS_COMPLETED && !completed)) {
+                return null;
+            }
+            if (signals || launch.ifClosed() == StartOptions.IfClosed.REFUSE) {
+                return JournalReply.CLOSED;
+            }
+        }
+        return signals || existing.origin().inputHash() == start.inputHash() ? found : JournalReply.CONFLICT;
+    }
+
+    private JournalReply create(JournalCommand.Start start, PartContext<JournalCommand> context) {
+        Origin.Parent parent = start.parent();
+        JournalCommand.Launch launch = start.launch();
         // A child that starts again after a restore keeps the keys of its SQL steps.
         UUID runId = parent == null ? context.entry().nextUuid() : childRunId(start.key());
         long now = context.entry().time().toEpochMilli();
-        long token = context.token();
-        Origin origin =
-                new Origin(tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, now, token, parent);
-        tables.executions.put(start.key(), Execution.started(origin));
+        long begun = launch == null ? now : now + launch.delay();
+        Origin origin = new Origin(
+                tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, begun, context.token(), parent);
+        Extras.Given given = launch == null
+                ? Extras.Given.NONE
+                : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());
+        tables.executions.put(start.key(), Execution.started(origin, new Extras(given, 0, null, null)));
+        if (launch != null) {
+            change(start.key(), context, run -> run.launch(launch));
+        }
         context.wakeWorker(new Notice.Ready(origin.serial()));
         context.wakeWorker(new Notice.Started(start.key().type()));
-        return new JournalReply(JournalReply.Status.OK, runId);
+        return new JournalReply(JournalReply.Status.OK, runId, context.level() >= 2, null);
     }
 
     private static UUID childRunId(RunKey key) {
@@ -153,8 +260,8 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
             for (int slot = 0; slot < run.length(); slot++) {
                 Slot row = tables.slot(run.serial(), slot);
                 if (row != null && row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
-                    RunKey child = new RunKey(row.name(), run.origin().stepKey(slot));
-                    Origin.Parent parent = new Origin.Parent(context.shard(), run.serial(), slot);
+                    RunKey child = new RunKey(row.name(), run.stepKey(slot, row));
+                    Origin.Parent parent = new Origin.Parent(context.shard(), run.serial(), slot, row.round());
                     boolean cancelled = row.mark() == Slot.Mark.CANCEL_SENT;
                     context.send(
                             context.locate(child.type(), child.key()),

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Table;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,6 +46,13 @@ final class JournalTables {
     /** The timer for the closed execution that expires first. No run has the serial 0. */
     static final Slot.Key RETENTION = new Slot.Key(0, -1);
 
+    /** The timer that ends the delay of a start, in the place of a slot. */
+    static final int DELAY = -2;
+    /** The timer that cancels an execution, in the place of a slot. */
+    static final int DEADLINE = -3;
+
+    final SearchIndex search = new SearchIndex();
+    final Attachments attachments;
     /** The open executions. */
     final Table<RunKey, Execution> executions;
 
@@ -64,11 +73,19 @@ final class JournalTables {
     record Signal(String name, Bytes value) {}
 
     /** An execution with its journal, by slot. */
-    record Copy(Execution execution, Map<Integer, Slot> slots) {}
+    record Copy(
+            Execution execution,
+            Map<Integer, Slot> slots,
+            @Added(level = 2) Attachments.@Nullable Kept attached) {
+        Attachments.Kept kept() {
+            return attached == null ? Attachments.Kept.NONE : attached;
+        }
+    }
 
     JournalTables(PartTables tables, ClosedStore store) {
         allowance = tables.counter("allowance");
-        closed = new ClosedRuns(store, tables.shard().name(), allowance);
+        closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
+        attachments = new Attachments(tables);
         tables.add("closed", closed, closed::weight);
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
         slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight() + row.detailWeight());
@@ -104,9 +121,11 @@ final class JournalTables {
             }
             bySerial.remove(before.serial());
             inState(before.state()).remove(key);
+            search.remove(before.item(key), before.state());
         }
         if (after != null) {
             bySerial.put(after.serial(), key);
+            search.add(after.item(key), after.state());
             byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(key);
         }
     }
@@ -163,12 +182,24 @@ final class JournalTables {
     }
 
     /** Moves an execution that has ended, with its journal, to the closed ones. */
-    void close(RunKey key, Execution run) {
-        Copy copy = withJournal(run);
+    void close(RunKey key, Execution run, List<Signal> unread, boolean atLevel2) {
+        Copy copy = withJournal(run, atLevel2 ? attachments.kept(key, unread) : null);
+        if (copy.attached() != null) {
+            attachments.remove(key);
+        }
         copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
         executions.remove(key);
-        closed.add(key, copy);
+        closed.add(key, copy, atLevel2);
         scheduleExpiry();
+    }
+
+    /** Moves the journal and the attachments of a closed execution back. The caller must store its row. */
+    void reopen(RunKey key, Copy copy) {
+        closed.delete(key);
+        copy.slots()
+                .forEach((slot, row) -> slots.put(new Slot.Key(copy.execution().serial(), slot), row));
+        attachments.restore(key, copy.kept());
+        copy.kept().unread().forEach(signal -> new SignalBuffer(this, key).add(signal.name(), signal.value()));
     }
 
     void scheduleExpiry() {
@@ -216,10 +247,10 @@ final class JournalTables {
     @Nullable
     Copy copy(RunKey key) {
         Execution run = executions.find(key);
-        return run == null ? closed.find(key) : withJournal(run);
+        return run == null ? closed.find(key) : withJournal(run, null);
     }
 
-    private Copy withJournal(Execution run) {
+    Copy withJournal(Execution run, Attachments.@Nullable Kept attached) {
         Map<Integer, Slot> journal = new TreeMap<>();
         for (int i = 0; i < run.length(); i++) {
             Slot slot = slot(run.serial(), i);
@@ -227,7 +258,7 @@ final class JournalTables {
                 journal.put(i, slot);
             }
         }
-        return new Copy(run, journal);
+        return new Copy(run, journal, attached);
     }
 
     /** Returns the first matches after a key, at most {@code max} for each state. */
@@ -266,7 +297,7 @@ final class JournalTables {
         return run == null ? null : new WorkflowEngine.Snapshot(info(key, run), run.result(), run.fault());
     }
 
-    private WorkflowInfo info(RunKey key, Execution run) {
+    WorkflowInfo info(RunKey key, Execution run) {
         return new WorkflowInfo(
                 key.type(),
                 key.key(),
@@ -283,6 +314,10 @@ final class JournalTables {
     }
 
     private String waitingFor(Execution run) {
+        Optional<Instant> delayed = timers.due(new Slot.Key(run.serial(), DELAY));
+        if (delayed.isPresent()) {
+            return "its start at " + delayed.get();
+        }
         Execution.Await await = run.await();
         Slot slot = await == null ? null : slot(run.serial(), await.slot());
         if (await == null || slot == null || !run.stall().isEmpty()) {
@@ -290,9 +325,7 @@ final class JournalTables {
         }
         return (slot.phase() == Slot.Phase.BACKOFF ? "a retry of " : "")
                 + Slot.describe(slot.kind(), slot.name())
-                + (slot.kind() == HistoryEntry.Kind.CHILD
-                        ? " with the key " + run.origin().stepKey(await.slot())
-                        : "")
+                + (slot.kind() == HistoryEntry.Kind.CHILD ? " with the key " + run.stepKey(await.slot(), slot) : "")
                 + timers.due(new Slot.Key(run.serial(), await.slot()))
                         .map(time -> " until " + time)
                         .orElse("");

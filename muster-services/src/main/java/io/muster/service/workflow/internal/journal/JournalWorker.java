@@ -16,6 +16,7 @@ import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,8 @@ final class JournalWorker implements PartWorker {
     private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
     /** For each run, how many of its activities wait for a service. Such a run may be waiting for a queued one. */
     private final Map<Long, Integer> blocked = new HashMap<>();
+
+    private volatile int reportedFields;
 
     private record Found(RunKey key, Execution execution) {}
 
@@ -97,6 +100,19 @@ final class JournalWorker implements PartWorker {
             String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
             return runs == null || runs.contains(run) || !leader.active();
         });
+    }
+
+    /** Tells the shard which fields no node may show, before it stores a value that has one. */
+    void reportSensitiveFields() throws InterruptedException {
+        Set<String> known = engine.catalog().payloads().sensitiveFields();
+        if (known.size() > reportedFields) {
+            List<String> fields = List.copyOf(known);
+            for (JournalCommand.Mask mask : SensitiveFields.missing(
+                    fields, leader.read(state -> state.tables().attachments.sensitive()))) {
+                leader.write(mask);
+            }
+            reportedFields = fields.size();
+        }
     }
 
     private synchronized void offer(long serial) {
@@ -174,13 +190,13 @@ final class JournalWorker implements PartWorker {
                             ? "lacks it"
                             : type.options().version() < version ? "has an older one" : "has not verified its code");
             if (!stall.equals(run.stall())) {
-                new RunWriter(leader, run, null).write(new JournalCommand.Note(stall));
+                new RunWriter(this, run, null).write(new JournalCommand.Note(stall));
             }
             return false;
         }
         boolean inherited = run.token() != leader.token();
         Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
-        RunWriter writer = new RunWriter(leader, run, permit.orElse(null));
+        RunWriter writer = new RunWriter(this, run, permit.orElse(null));
         LiveSteps steps = new LiveSteps(this, type, key, run, writer, wakeup);
         try {
             Ending ending = inherited && permit.isEmpty()
@@ -188,6 +204,8 @@ final class JournalWorker implements PartWorker {
                             ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
                     : replay(key, run, steps);
             if (ending != null) {
+                steps.handOverValues();
+                writer.endsAt(steps.retryPoint());
                 finish(type, key, ending, writer);
             }
         } finally {
@@ -224,7 +242,10 @@ final class JournalWorker implements PartWorker {
                         new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault());
                     case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
                     case Ending.Parked parked ->
-                        new JournalCommand.Park(Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), parked.retry());
+                        new JournalCommand.Park(
+                                Names.shown(parked.reason(), 2 * Fault.TEXT_MAX),
+                                parked.retry(),
+                                parked.cause() == null ? null : Fault.detailed(parked.cause()));
                 };
         try {
             if (writer.write(progress) && ending instanceof Ending.Parked parked) {

@@ -11,7 +11,7 @@ import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
-import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.lang.System.Logger.Level;
@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,9 @@ final class LiveSteps extends ReplaySteps {
     /** Why attempts have not run. The run is parked once it depends on one of them. */
     private final TreeMap<Integer, String> refusals = new TreeMap<>();
 
+    /** The values that the code has published, and that the writer does not have yet. */
+    private final Map<String, Bytes> published = new HashMap<>();
+
     private Execution execution;
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
     private boolean ahead;
@@ -73,7 +77,7 @@ final class LiveSteps extends ReplaySteps {
             Execution execution,
             RunWriter writer,
             Wakeup wakeup) {
-        super(workflow, key, execution.origin());
+        super(workflow, key, execution);
         this.worker = worker;
         this.leader = worker.leader();
         this.host = leader.node().host();
@@ -90,16 +94,10 @@ final class LiveSteps extends ReplaySteps {
      * Repeats a refused read for as long as this node leads. A suspension would lose track of the running attempts,
      * and the next replay would start them again or cancel their steps.
      */
-    private @Nullable View read(int slot) {
+    private <T> @Nullable T readState(Function<JournalTables, @Nullable T> query) {
         while (true) {
             try {
-                return leader.<@Nullable View>read(state -> {
-                    JournalTables tables = state.tables();
-                    Execution run = tables.run(origin.serial());
-                    return run == null
-                            ? null
-                            : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
-                });
+                return leader.<@Nullable T>read(state -> query.apply(state.tables()));
             } catch (MusterException e) {
                 Driver.LOG.log(Level.DEBUG, () -> "workflow " + key + " reads again after " + e.getMessage());
                 pause(AFTER_REFUSAL);
@@ -108,7 +106,10 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private View look(int slot) {
-        View view = read(slot);
+        View view = readState(tables -> {
+            Execution run = tables.run(origin.serial());
+            return run == null ? null : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
+        });
         if (view == null || view.execution().state().closed()) {
             running.values().forEach(ActivityRun::abort);
             throw suspend();
@@ -156,8 +157,8 @@ final class LiveSteps extends ReplaySteps {
     }
 
     @Override
-    void compensating() {
-        writer.beginCompensation();
+    void compensating(Extras.Compensations compensations) {
+        writer.compensating(compensations);
     }
 
     @Override
@@ -227,27 +228,27 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private void startUnstarted() {
-        unstarted.forEach(slot -> start(slot, 1, 0));
+        unstarted.forEach(slot -> start(slot, null));
         unstarted.clear();
     }
 
-    /** Activities without an outcome may have used the slots after a cut, and their keys must not be used again. */
-    private String stepKey(int slot) {
-        Execution.Cut cut = execution.cut();
-        return cut != null && slot > cut.slot() ? origin.stepKey(slot) + "c" : origin.stepKey(slot);
-    }
-
-    private void start(int slot, int attempt, int forgiven) {
+    private void start(int slot, @Nullable Slot row) {
         Call call = open.get(slot);
         if (call == null) {
             throw park(difference(slot, "waits before it reaches that slot"));
         }
-        Attempt context = new Attempt(stepKey(slot), attempt, leader.token(), key.key(), null);
+        Attachments.Checkpoint checkpoint =
+                readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
         ActivityRun.Step step = new ActivityRun.Step(
-                origin.serial(), slot, call.type(), record(call.type(), call.arguments()), forgiven);
-        ActivityRun activity = new ActivityRun(worker, writer, wakeup, step, context);
-        String trace = WorkflowTelemetry.trace(key, origin.runId());
-        if (!leader.start("muster-activity", () -> activity.run(call.arguments(), trace))) {
+                key,
+                execution,
+                slot,
+                call.type(),
+                record(call.arguments()),
+                row,
+                checkpoint == null ? null : checkpoint.value());
+        ActivityRun activity = new ActivityRun(worker, writer, wakeup, step);
+        if (!leader.start("muster-activity", () -> activity.run(call.arguments()))) {
             throw suspend();
         }
         running.put(slot, activity);
@@ -255,6 +256,7 @@ final class LiveSteps extends ReplaySteps {
 
     @Override
     void add(JournalCommand.Progress step) {
+        handOverValues();
         startUnstarted();
         write(step);
     }
@@ -279,6 +281,7 @@ final class LiveSteps extends ReplaySteps {
 
     @Override
     Slot await(int slot) {
+        handOverValues();
         long statusDue = Waits.deadline(host, STATUS_DELAY);
         long lingerEnd = Waits.deadline(host, LINGER);
         while (true) {
@@ -328,7 +331,7 @@ final class LiveSteps extends ReplaySteps {
         view.due().forEach((slot, row) -> {
             boolean givenUp = withdrawn.contains(slot) && atLevel2() && row.token() == leader.token();
             if (!running.containsKey(slot) && !refusals.containsKey(slot) && !givenUp) {
-                start(slot, row.attempts() + 1, row.forgiven());
+                start(slot, row);
             }
         });
     }
@@ -408,6 +411,30 @@ final class LiveSteps extends ReplaySteps {
     public void status(String text) {
         check();
         writer.status(text);
+    }
+
+    @Override
+    public void publish(String name, Bytes value) {
+        check();
+        published.put(name, value);
+    }
+
+    /** Passes the published values on once the replay has ended, so that it never shows older ones again. */
+    void handOverValues() {
+        if (!published.isEmpty() && !replaying()) {
+            published.forEach(writer::publish);
+            published.clear();
+        }
+    }
+
+    @Override
+    public void answer(String request, WorkflowEngine.Answer answer) {
+        check();
+        Attachments.Request row = readState(tables -> tables.attachments.request(key, request));
+        if (row != null && row.answer() == null) {
+            handOverValues();
+            write(new JournalCommand.Answer(request, answer));
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.Steps;
@@ -38,25 +39,29 @@ record Origin(
         }
     }
 
-    record Parent(ShardId shard, long serial, int slot) {}
+    record Parent(
+            ShardId shard,
+            long serial,
+            int slot,
+            @Added(level = 2) int round) {}
 
     /** Returns the text that the keys of all steps of this run begin with. */
     String runName() {
         return generation == 0 ? runId.toString() : runId + "." + generation;
     }
 
-    /** Returns the key of an activity or a child. */
-    String stepKey(int slot) {
-        return runName() + ":" + slot;
+    /** Returns the key of an activity or a child that was made after some retries. */
+    String stepKey(int slot, int round) {
+        return runName() + ":" + slot + (round == 0 ? "" : "r" + round);
     }
 
     Origin withParent(Parent next) {
         return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next);
     }
 
-    Origin withoutInput() {
-        Spec kept = new Spec(spec.version(), spec.retention(), Bytes.EMPTY);
-        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, null);
+    Origin withInput(Bytes input, @Nullable Parent next) {
+        Spec kept = new Spec(spec.version(), spec.retention(), input);
+        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);
     }
 
     Steps.Run run(RunKey key) {

@@ -13,6 +13,7 @@ import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -29,6 +30,17 @@ abstract class ReplaySteps implements Steps {
     private final Run run;
     private final Bytes input;
     private final WorkflowType workflow;
+    private final Map<String, String> context;
+    private final Observations observations = new Observations();
+    /** The step whose outcome no earlier replay has acted on. */
+    private final int resumesAt;
+
+    private boolean replaying;
+    private Extras.@Nullable RetryPoint retryPoint;
+    /** The first slot that the running compensation undoes, and the first that any has undone by a step. */
+    private int undoing = Integer.MAX_VALUE;
+
+    private int undone = Integer.MAX_VALUE;
     private int next;
     /** The calls that have agreed with the journal. */
     private int matched;
@@ -37,10 +49,13 @@ abstract class ReplaySteps implements Steps {
     private boolean unwound;
     private Ending.@Nullable Parked parked;
 
-    ReplaySteps(WorkflowType workflow, RunKey key, Origin origin) {
+    ReplaySteps(WorkflowType workflow, RunKey key, Execution execution) {
         this.workflow = workflow;
-        this.run = origin.run(key);
-        this.input = origin.spec().input();
+        this.run = execution.origin().run(key);
+        this.input = Objects.requireNonNull(execution.runInput(), "the run has no input");
+        this.context = execution.extras().given().context();
+        this.replaying = execution.length() > 0;
+        this.resumesAt = (execution.lastWait() > 0 ? execution.lastWait() : execution.length()) - 1;
     }
 
     /** Returns the execution as this replay last saw it. */
@@ -58,8 +73,8 @@ abstract class ReplaySteps implements Steps {
     /** Gives up the open steps and records where the code has stopped. */
     abstract void cutAt(int calls);
 
-    /** Reports that the compensations begin. */
-    abstract void compensating();
+    /** Reports that the compensations begin, or have undone an earlier step. */
+    abstract void compensating(Extras.Compensations compensations);
 
     /** Returns the length of the journal. */
     final int length() {
@@ -163,8 +178,18 @@ abstract class ReplaySteps implements Steps {
             matched = next;
             throw new CancelledException();
         }
-        // Only an activity can be without a row while a later step has one.
-        if (row == null && slot < length() && kind != HistoryEntry.Kind.ACTIVITY) {
+        replaying &= row != null || slot < length();
+        if (shieldedAt >= 0 && undoing < undone) {
+            undone = Math.min(undoing, shieldedAt);
+            compensating(new Extras.Compensations(shieldedAt, undone));
+        } else if (shieldedAt < 0 && (kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD)) {
+            observations.started(slot);
+        }
+        // Only an activity can be without a row while a later step has one, unless a retry has taken a step out.
+        if (row == null
+                && slot < length()
+                && kind != HistoryEntry.Kind.ACTIVITY
+                && execution().extras().round() == 0) {
             throw park("slot " + slot + " belongs to an unfinished activity, but the code calls "
                     + Slot.describe(kind, name));
         }
@@ -201,9 +226,9 @@ abstract class ReplaySteps implements Steps {
         warn(difference);
     }
 
-    /** Returns what the journal keeps of the arguments of an activity, or null. */
-    final @Nullable RecordedArguments record(ActivityType type, Bytes arguments) {
-        return type.checksArguments() ? RecordedArguments.of(workflow, arguments) : null;
+    /** Returns what the journal keeps of the arguments of an activity. */
+    final RecordedArguments record(Bytes arguments) {
+        return RecordedArguments.of(workflow, arguments);
     }
 
     @Override
@@ -253,6 +278,49 @@ abstract class ReplaySteps implements Steps {
         return schedule(HistoryEntry.Kind.TIMER, "", Bytes.EMPTY, duration, false);
     }
 
+    /** Waits for a step on behalf of the code. */
+    private Slot observe(int slot) {
+        if (replaying) {
+            Slot known = recorded(slot);
+            replaying = known != null && known.done() && (slot != resumesAt || next < length());
+        }
+        Slot row = await(slot);
+        if (shieldedAt < 0) {
+            observations.awaited(slot, row, next);
+        }
+        return row;
+    }
+
+    @Override
+    public boolean replaying() {
+        return replaying;
+    }
+
+    @Override
+    public final Map<String, String> context() {
+        return context;
+    }
+
+    @Override
+    public final int latestEffect() {
+        return observations.undoneByNextCompensation();
+    }
+
+    @Override
+    public final void undoing(int slot) {
+        undoing = slot;
+    }
+
+    @Override
+    public final void threw(int slot) {
+        retryPoint = observations.retryPoint(slot, next);
+    }
+
+    /** Returns what a retry must know, if the code has thrown. */
+    final Extras.@Nullable RetryPoint retryPoint() {
+        return retryPoint;
+    }
+
     @Override
     public final Result join(int slot) {
         check();
@@ -260,7 +328,7 @@ abstract class ReplaySteps implements Steps {
             // The activity had no outcome when its run was cancelled, and never gets one.
             return new Result(HistoryEntry.Outcome.CANCELLED, Bytes.EMPTY, null, 0, run.started(), false);
         }
-        Slot row = await(slot);
+        Slot row = observe(slot);
         // The code must not act on the failure of a step that has succeeded. Only compensations go on without it.
         if (row.lackedRoom() && mode(slot) != Execution.Mode.DRAINING) {
             throw park(RESULTS_FILL_JOURNAL);
@@ -278,7 +346,7 @@ abstract class ReplaySteps implements Steps {
         Duration left = limit;
         while (true) {
             int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
-            Slot row = await(slot);
+            Slot row = observe(slot);
             // With a later step in the journal, the code has already acted on the value.
             boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1 && atLevel2();
             String reason = undecided ? mismatch.apply(row.value()) : null;
@@ -308,7 +376,7 @@ abstract class ReplaySteps implements Steps {
             next = cut.slot() + 1;
         }
         shieldedAt = next;
-        compensating();
+        compensating(new Extras.Compensations(shieldedAt, shieldedAt));
     }
 
     @Override
@@ -352,8 +420,8 @@ abstract class ReplaySteps implements Steps {
                         + ", so their effects were not compensated";
     }
 
-    /** Returns the number of calls so far. */
-    final int calls() {
+    @Override
+    public final int calls() {
         return next;
     }
 }

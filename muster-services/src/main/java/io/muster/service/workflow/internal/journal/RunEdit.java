@@ -7,6 +7,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.RecordedArguments;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ abstract class RunEdit {
     @Nullable
     Bytes firstInput;
 
+    int lastWait;
+    Extras extras;
+    /** The signals that a closing execution has not read, as far as it keeps them. */
+    List<JournalTables.Signal> unreadAtEnd = List.of();
+
     boolean wake;
     boolean droppedResult;
 
@@ -68,6 +74,8 @@ abstract class RunEdit {
         compensating = before.compensating();
         cut = before.cut();
         firstInput = before.firstInput();
+        lastWait = before.lastWait();
+        extras = before.extras();
     }
 
     /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
@@ -95,13 +103,15 @@ abstract class RunEdit {
                 compensating,
                 cut,
                 fault,
-                firstInput);
+                firstInput,
+                lastWait,
+                extras.stored());
     }
 
     final void save() {
         Execution after = row();
         if (state.closed()) {
-            tables.close(key, after);
+            tables.close(key, after, unreadAtEnd, atLevel2());
         } else {
             tables.executions.put(key, after);
         }
@@ -133,6 +143,13 @@ abstract class RunEdit {
     final void put(int slot, Slot given) {
         Slot old = slot(slot);
         Slot row = lacksRoom(old, given) ? withoutResult(given) : given;
+        if (atLevel2() && row.trace() == null) {
+            row = row.traced(traceOf(old));
+        }
+        if (row.phase() == Slot.Phase.OK && tables.attachments.checkpoints.size() > 0) {
+            tables.attachments.checkpoints.remove(at(slot));
+        }
+        lastWait = slot >= length ? 0 : lastWait;
         details -= old == null ? 0 : old.detailWeight();
         // A row keeps the details that it has, so that all replays see the same exception.
         boolean grows = row.detailWeight() > (old == null ? 0 : old.detailWeight());
@@ -141,6 +158,14 @@ abstract class RunEdit {
         bytes += kept.weight() - (old == null ? 0 : old.weight());
         details += kept.detailWeight();
         length = Math.max(length, slot + 1);
+    }
+
+    /** Returns the trace of a step, or a first one. A row of command level 1 is older than any retry. */
+    final StepTrace traceOf(@Nullable Slot old) {
+        if (old == null) {
+            return new StepTrace(now, null, extras.round(), null);
+        }
+        return old.trace() != null ? old.trace() : new StepTrace(old.time(), null, 0, null);
     }
 
     /** Steps that run in parallel have all passed the check before a step, so their results are checked too. */
@@ -164,17 +189,55 @@ abstract class RunEdit {
     /** Removes the slots from one on. */
     final void truncate(int from) {
         for (int i = from; i < length; i++) {
-            Slot old = tables.slots.remove(at(i));
-            bytes -= old == null ? 0 : old.weight();
-            details -= old == null ? 0 : old.detailWeight();
+            remove(i);
         }
         length = from;
+    }
+
+    final void remove(int slot) {
+        Slot old = tables.slots.remove(at(slot));
+        bytes -= old == null ? 0 : old.weight();
+        details -= old == null ? 0 : old.detailWeight();
+        tables.timers.cancel(at(slot));
+    }
+
+    final void scheduleDeadline() {
+        long deadline = extras.given().deadline();
+        if (deadline != 0) {
+            tables.timers.set(at(JournalTables.DEADLINE), Instant.ofEpochMilli(deadline));
+        }
+    }
+
+    final RunKey childKey(int slot, Slot row) {
+        return new RunKey(row.name(), origin.stepKey(slot, row.round()));
+    }
+
+    final void cancelChild(int slot, Slot row) {
+        if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
+            RunKey child = childKey(slot, row);
+            context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
+            if (atLevel2()) {
+                move(slot, row.marked(Slot.Mark.CANCEL_SENT), row.phase(), row.value(), row.fault());
+            }
+        }
     }
 
     final Slot pending(
             HistoryEntry.Kind kind, String name, Bytes value, @Nullable RecordedArguments arguments, long deadline) {
         return new Slot(
-                kind, name, Slot.Phase.PENDING, value, null, 0, 0, now, context.token(), arguments, deadline, null);
+                kind,
+                name,
+                Slot.Phase.PENDING,
+                value,
+                null,
+                0,
+                0,
+                now,
+                context.token(),
+                arguments,
+                deadline,
+                null,
+                null);
     }
 
     final void move(int slot, Slot old, Slot.Phase phase, Bytes value, @Nullable Fault cause) {

@@ -1,26 +1,32 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.CommandRejectedException;
-import io.muster.service.internal.Driver;
+import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardLeader;
-import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the progress of one run under the leader's token. The run's thread and its activities share it. */
 final class RunWriter {
+    private final JournalWorker worker;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final long serial;
-    private volatile boolean compensating;
+    private volatile Extras.@Nullable Compensations compensations;
+    private volatile Extras.@Nullable RetryPoint retryPoint;
     private volatile boolean journalFull;
     private volatile String status;
     private volatile String storedStatus;
     private volatile ShardLeader.@Nullable Permit permit;
 
-    RunWriter(
-            ShardLeader<JournalState, JournalCommand, JournalReply> leader,
-            Execution run,
-            ShardLeader.@Nullable Permit permit) {
-        this.leader = leader;
+    // Guarded by this object.
+    private final SortedMap<String, Bytes> unwritten = new TreeMap<>();
+
+    RunWriter(JournalWorker worker, Execution run, ShardLeader.@Nullable Permit permit) {
+        this.worker = worker;
+        this.leader = worker.leader();
         this.serial = run.serial();
         this.status = run.status();
         this.storedStatus = run.status();
@@ -32,13 +38,35 @@ final class RunWriter {
         status = text;
     }
 
-    void beginCompensation() {
-        compensating = true;
-        journalFull = false;
+    /** Sets a value that the next entry of the run's thread carries. */
+    synchronized void publish(String name, Bytes value) {
+        unwritten.put(name, value);
     }
 
-    boolean statusChanged() {
-        return !status.equals(storedStatus);
+    void compensating(Extras.Compensations value) {
+        journalFull &= compensations != null;
+        compensations = value;
+    }
+
+    void endsAt(Extras.@Nullable RetryPoint point) {
+        retryPoint = point;
+    }
+
+    /** Returns whether the status or a published value waits for an entry. */
+    synchronized boolean statusChanged() {
+        return !status.equals(storedStatus) || (!unwritten.isEmpty() && leader.level() >= 2);
+    }
+
+    /** Only the run's own thread takes values, so that an older one never overtakes a newer one. */
+    private synchronized SortedMap<String, Bytes> takeValues(JournalCommand.Progress progress) {
+        if (unwritten.isEmpty()
+                || progress instanceof JournalCommand.Attempted
+                || progress instanceof JournalCommand.Heartbeat) {
+            return Collections.emptySortedMap();
+        }
+        SortedMap<String, Bytes> taken = new TreeMap<>(unwritten);
+        unwritten.clear();
+        return taken;
     }
 
     /** Returns whether the run was still open. */
@@ -58,26 +86,42 @@ final class RunWriter {
         return reply.status() == JournalReply.Status.OK;
     }
 
+    /** Tries ever smaller forms of a step, until one fits {@code muster.limits.command-size}. */
     private JournalReply send(@Nullable String text, JournalCommand.Progress progress) throws InterruptedException {
-        boolean level2 = leader.level() >= 2;
-        if (level2) {
+        if (leader.level() >= 2) {
+            worker.reportSensitiveFields();
+            SortedMap<String, Bytes> values = takeValues(progress);
             try {
-                return leader.write(new JournalCommand.Advance(serial, text, progress, compensating));
+                return leader.write(advance(text, progress, values, retryPoint));
             } catch (CommandRejectedException tooLarge) {
-                Driver.LOG.log(Level.DEBUG, "a step is recorded without its arguments and stack traces");
+                for (Map.Entry<String, Bytes> value : values.entrySet()) {
+                    SortedMap<String, Bytes> one = new TreeMap<>(Map.ofEntries(value));
+                    leader.write(advance(null, new JournalCommand.Unchanged(), one, null));
+                }
             }
         }
         try {
-            return leader.write(
-                    new JournalCommand.Advance(serial, text, progress.withoutDetails(), level2 && compensating));
+            return leader.write(advance(text, progress.withoutDetails(), Collections.emptySortedMap(), retryPoint));
         } catch (CommandRejectedException tooLarge) {
-            return leader.write(new JournalCommand.Advance(serial, null, progress.shortened(), level2 && compensating));
+            return leader.write(advance(null, progress.shortened(), Collections.emptySortedMap(), null));
         }
+    }
+
+    private JournalCommand.Advance advance(
+            @Nullable String text,
+            JournalCommand.Progress progress,
+            SortedMap<String, Bytes> values,
+            Extras.@Nullable RetryPoint point) {
+        Extras.Compensations undoing = compensations;
+        return leader.level() < 2 || (values.isEmpty() && undoing == null && point == null)
+                ? new JournalCommand.Advance(serial, text, progress)
+                : new JournalCommand.Advance(
+                        serial, text, progress, undoing != null, new JournalCommand.Remarks(values, undoing, point));
     }
 
     /** Throws {@link CommandRejectedException} if not even the smallest form of a step fits a command. */
     void requireFits(JournalCommand.Progress progress) {
-        leader.requireFits(new JournalCommand.Advance(serial, null, progress.shortened(), true));
+        leader.requireFits(advance(null, progress.shortened(), Collections.emptySortedMap(), null));
     }
 
     /** Returns whether the journal has had no room for a result, so that no further attempt should begin. */

@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,21 @@ record SignalBuffer(JournalTables tables, RunKey key) {
     /** Returns the name of each signal, oldest first. */
     List<String> names() {
         return List.copyOf(unread().values());
+    }
+
+    /** Returns the oldest signals, as many as fit a size. */
+    List<JournalTables.Signal> oldest(long maxBytes) {
+        List<JournalTables.Signal> found = new ArrayList<>();
+        long bytes = 0;
+        for (long number : unread().keySet()) {
+            JournalTables.Signal signal = tables.signals.require(new JournalTables.SignalKey(key, number));
+            bytes += signal.value().size();
+            if (bytes > maxBytes) {
+                break;
+            }
+            found.add(signal);
+        }
+        return List.copyOf(found);
     }
 
     boolean full() {

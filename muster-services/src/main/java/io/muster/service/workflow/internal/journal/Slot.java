@@ -6,6 +6,7 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param arguments the arguments of an activity or the input of a child, or null
  * @param deadline the log time at which a wait for a signal ends, or 0
  * @param mark what else a later command must know of the step, or null
+ * @param trace when and where it has run, or null
  */
 record Slot(
         HistoryEntry.Kind kind,
@@ -38,7 +40,8 @@ record Slot(
         long token,
         @Added(level = 2) @Nullable RecordedArguments arguments,
         @Added(level = 2) long deadline,
-        @Added(level = 2) @Nullable Mark mark) {
+        @Added(level = 2) @Nullable Mark mark,
+        @Added(level = 2) @Nullable StepTrace trace) {
     /** The type of the fault of a step that the journal had no room for. No exception has such a class name. */
     static final String JOURNAL_FULL = "journal full";
 
@@ -48,7 +51,9 @@ record Slot(
         /** The code has given up this timer or activity. */
         WITHDRAWN,
         /** The child has been asked to cancel. */
-        CANCEL_SENT
+        CANCEL_SENT,
+        /** The compensations have given up this activity. */
+        ABANDONED
     }
 
     enum Phase {
@@ -85,6 +90,7 @@ record Slot(
         return kind == HistoryEntry.Kind.CHILD
                 && (child == null
                         || (name.equals(child.type())
+                                && round() == child.round()
                                 && (inputHash() == 0 || child.inputHash() == 0 || inputHash() == child.inputHash())));
     }
 
@@ -93,16 +99,45 @@ record Slot(
         return phase == Phase.FAILED && fault != null && fault.type().equals(JOURNAL_FULL);
     }
 
+    int round() {
+        return trace == null ? 0 : trace.round();
+    }
+
+    Slot traced(StepTrace next) {
+        return new Slot(
+                kind, name, phase, value, fault, attempts, forgiven, time, token, arguments, deadline, mark, next);
+    }
+
+    /** Returns the time that the attempts and delays have taken since the start or the resumption of this activity. */
+    Duration elapsed() {
+        return Duration.ofMillis(trace == null || trace.started() == 0 ? 0 : time - trace.started());
+    }
+
     Slot resumed() {
-        return new Slot(kind, name, phase, value, fault, attempts, attempts, time, token, arguments, deadline, mark);
+        return new Slot(
+                kind,
+                name,
+                phase,
+                value,
+                fault,
+                attempts,
+                attempts,
+                time,
+                token,
+                arguments,
+                deadline,
+                mark,
+                trace == null ? null : trace.resumed());
     }
 
     Slot marked(@Nullable Mark next) {
-        return new Slot(kind, name, phase, value, fault, attempts, forgiven, time, token, arguments, deadline, next);
+        return new Slot(
+                kind, name, phase, value, fault, attempts, forgiven, time, token, arguments, deadline, next, trace);
     }
 
     Slot moved(Phase to, Bytes outcome, @Nullable Fault failure, long now, long leader) {
-        return new Slot(kind, name, to, outcome, failure, attempts, forgiven, now, leader, arguments, deadline, mark);
+        return new Slot(
+                kind, name, to, outcome, failure, attempts, forgiven, now, leader, arguments, deadline, mark, trace);
     }
 
     /** Returns this row with only those details that a replay depends on. */
@@ -119,12 +154,15 @@ record Slot(
                 token,
                 arguments == null ? null : arguments.withoutValue(),
                 deadline,
-                mark);
+                mark,
+                trace == null ? null : trace.abridged());
     }
 
     /** Returns the size of the arguments and stack traces. It counts for the shard, and not for the journal's limit. */
     long detailWeight() {
-        return (arguments == null ? 0 : arguments.weight()) + (fault == null ? 0 : fault.detailWeight());
+        return (arguments == null ? 0 : arguments.weight())
+                + (fault == null ? 0 : fault.detailWeight())
+                + (trace == null ? 0 : trace.weight());
     }
 
     long weight() {
@@ -148,7 +186,13 @@ record Slot(
     }
 
     Steps.Result result() {
-        return new Steps.Result(outcome(), value, fault, attempts, Instant.ofEpochMilli(time), mark == Mark.WITHDRAWN);
+        return new Steps.Result(
+                outcome(),
+                value,
+                fault,
+                attempts,
+                Instant.ofEpochMilli(time),
+                mark == Mark.WITHDRAWN || mark == Mark.ABANDONED);
     }
 
     HistoryEntry entry(int slot) {

@@ -3,25 +3,23 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
-import io.muster.service.workflow.internal.WorkflowMonitor;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.IntStream;
 
 /** The change that one command makes to one execution, during apply. */
-final class Transition extends RunEdit {
-    private final SignalBuffer signals;
-
+final class Transition extends RunEnding {
     Transition(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
         super(tables, context, key, before);
-        signals = new SignalBuffer(tables, key);
     }
 
     void advance(JournalCommand.Advance command) {
@@ -29,7 +27,13 @@ final class Transition extends RunEdit {
         JournalCommand.Progress progress = command.progress();
         // Changed code may fail too early and then be parked, although no compensation has run.
         compensating |= command.compensating() && !(progress instanceof JournalCommand.Park);
+        if (command.remarks() != null) {
+            remark(command.remarks());
+        }
         if (!(progress instanceof JournalCommand.Note)
+                && !(progress instanceof JournalCommand.Heartbeat)
+                && !(progress instanceof JournalCommand.Answer)
+                && !(progress instanceof JournalCommand.Unchanged)
                 && !(progress instanceof JournalCommand.Queued)
                 && !(progress instanceof JournalCommand.Wait wait && wait.busy())) {
             stall = "";
@@ -46,8 +50,48 @@ final class Transition extends RunEdit {
             case JournalCommand.Withdraw step -> withdraw(step.slot());
             case JournalCommand.SetAside signal -> setAside(signal);
             case JournalCommand.CancelParked parked -> cancelParked(parked.from());
+            case JournalCommand.Heartbeat beat -> heartbeat(beat);
+            case JournalCommand.Answer answer -> answer(answer.request(), answer.answer());
+            case JournalCommand.Unchanged nothing -> {}
             case JournalCommand.End end -> end(end);
             case JournalCommand.Continue next -> continueAsNew(next.spec());
+        }
+    }
+
+    private void remark(JournalCommand.Remarks remarks) {
+        if (!remarks.published().isEmpty()) {
+            tables.attachments.publish(key, remarks.published());
+            context.wakeCallers(key);
+        }
+        Extras.Compensations known = extras.compensations();
+        Extras.Compensations told = compensating ? remarks.compensations() : null;
+        // A replay tells of its compensations one by one, also of those that an earlier replay has made.
+        boolean further = told != null && (known == null || told.undoneFrom() < known.undoneFrom());
+        extras = extras.with(further ? told : known, remarks.retryPoint());
+    }
+
+    private void heartbeat(JournalCommand.Heartbeat beat) {
+        Slot row = slot(beat.slot());
+        if (row == null || (!row.done() && row.attempts() < beat.attempt())) {
+            tables.attachments.checkpoints.put(
+                    at(beat.slot()), new Attachments.Checkpoint(beat.name(), beat.value(), beat.timing(), now));
+        }
+    }
+
+    private void answer(String request, WorkflowEngine.Answer answer) {
+        tables.attachments.answer(key, request, answer);
+        context.wakeCallers(key);
+    }
+
+    /** Sets the timers of a new execution, and gives it its first signal. */
+    void launch(JournalCommand.Launch launch) {
+        scheduleDeadline();
+        if (launch.signal() != null) {
+            signals.add(launch.signal().name(), launch.signal().value());
+        }
+        if (launch.delay() > 0) {
+            state = WorkflowState.WAITING;
+            tables.timers.set(at(JournalTables.DELAY), Instant.ofEpochMilli(origin.begun()));
         }
     }
 
@@ -83,7 +127,8 @@ final class Transition extends RunEdit {
                         context.token(),
                         attempt.arguments(),
                         0,
-                        null));
+                        null,
+                        atLevel2() ? traceOf(old).after(old, attempt.timing(), now) : null));
         if (thrown != null) {
             failure = attemptAt(attempt.attempt(), attempt.name()) + thrown.text();
         } else if (atLevel2() && old != null && failure.startsWith(attemptAt(old.attempts(), old.name()))) {
@@ -148,6 +193,10 @@ final class Transition extends RunEdit {
         Slot row = slot(signal.slot());
         if (row != null && row.phase() == Slot.Phase.OK) {
             move(signal.slot(), row, Slot.Phase.FAILED, row.value(), new Fault("set aside", signal.reason()));
+            String request = Payloads.Signal.of(row.value()).request();
+            if (request != null) {
+                answer(request, new WorkflowEngine.Answer(Bytes.EMPTY, signal.reason()));
+            }
         }
     }
 
@@ -159,21 +208,34 @@ final class Transition extends RunEdit {
         if (row.kind() == HistoryEntry.Kind.CHILD) {
             cancelChild(slot, row);
         } else {
-            fill(slot, row.marked(Slot.Mark.WITHDRAWN), Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
+            Extras.Compensations undoing = extras.compensations();
+            boolean abandoned = undoing != null && slot < undoing.firstSlot();
+            fill(
+                    slot,
+                    row.marked(abandoned ? Slot.Mark.ABANDONED : Slot.Mark.WITHDRAWN),
+                    Slot.Phase.CANCELLED,
+                    Bytes.EMPTY,
+                    row.fault());
         }
     }
 
     private void startChild(JournalCommand.StartChild child) {
         put(child.slot(), pending(HistoryEntry.Kind.CHILD, child.type(), Bytes.EMPTY, child.arguments(), 0));
-        RunKey childKey = new RunKey(child.type(), origin.stepKey(child.slot()));
-        Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), child.slot());
+        Slot row = tables.slots.require(at(child.slot()));
+        RunKey childKey = childKey(child.slot(), row);
+        Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), child.slot(), row.round());
+        SortedMap<String, String> inherited = extras.given().context();
+        JournalCommand.Launch launch = inherited.isEmpty()
+                ? null
+                : new JournalCommand.Launch(
+                        new Extras.Given(Collections.emptySortedMap(), inherited, 0, ""),
+                        0,
+                        0,
+                        StartOptions.IfClosed.KEEP,
+                        null);
         context.send(
                 context.locate(childKey.type(), childKey.key()),
-                new JournalCommand.Start(
-                        childKey,
-                        child.spec(),
-                        tables.slots.require(at(child.slot())).inputHash(),
-                        parent));
+                new JournalCommand.Start(childKey, child.spec(), row.inputHash(), parent, launch));
     }
 
     private void waitFor(JournalCommand.Wait wait) {
@@ -182,6 +244,7 @@ final class Transition extends RunEdit {
             return;
         }
         await = new Execution.Await(wait.slot(), wait.mode());
+        lastWait = atLevel2() ? wait.slot() + 1 : 0;
         if (!wait.busy() && tables.due(origin.serial()).isEmpty()) {
             state = WorkflowState.WAITING;
         }
@@ -224,18 +287,11 @@ final class Transition extends RunEdit {
         }
     }
 
-    private void cancelChild(int slot, Slot row) {
-        if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
-            RunKey child = new RunKey(row.name(), origin.stepKey(slot));
-            context.send(context.locate(child.type(), child.key()), new JournalCommand.Cancel(child));
-            if (atLevel2()) {
-                move(slot, row.marked(Slot.Mark.CANCEL_SENT), row.phase(), row.value(), row.fault());
-            }
-        }
-    }
-
     void cancel() {
-        if (atLevel2() && state == WorkflowState.PARKED && !compensating && retry < 0) {
+        if (tables.timers.due(at(JournalTables.DELAY)).isPresent()) {
+            cancel = Execution.Cancel.DELIVERED;
+            close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
+        } else if (atLevel2() && state == WorkflowState.PARKED && !compensating && retry < 0) {
             cancel = Execution.Cancel.REQUESTED;
             resume();
         } else if (cancel == Execution.Cancel.NONE) {
@@ -281,6 +337,11 @@ final class Transition extends RunEdit {
     }
 
     void fire(int slot) {
+        if (slot == JournalTables.DELAY) {
+            proceed();
+        } else if (slot == JournalTables.DEADLINE) {
+            cancel();
+        }
         Slot row = slot(slot);
         if (row == null || row.done()) {
             return;
@@ -320,6 +381,7 @@ final class Transition extends RunEdit {
         state = WorkflowState.PARKED;
         failure = park.reason();
         retry = park.retry();
+        fault = park.fault();
     }
 
     void resume() {
@@ -337,6 +399,8 @@ final class Transition extends RunEdit {
         state = WorkflowState.RUNNING;
         token = context.token();
         failure = "";
+        fault = null;
+        extras = extras.with(extras.compensations(), null);
         retry = -1;
         wake = true;
     }
@@ -344,120 +408,6 @@ final class Transition extends RunEdit {
     void terminate(String reason) {
         settle();
         close(WorkflowState.TERMINATED, Bytes.EMPTY, reason);
-        wake = true;
-    }
-
-    private void endOpenSteps() {
-        for (int i = 0; i < length; i++) {
-            Slot row = slot(i);
-            if (row != null && !row.done()) {
-                // A second request would interrupt the child's own cleanup.
-                if (row.mark() != Slot.Mark.CANCEL_SENT) {
-                    cancelChild(i, row);
-                }
-                move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
-            }
-        }
-        await = null;
-    }
-
-    private void end(JournalCommand.End end) {
-        boolean mayContinue = atLevel2() && end.state() != WorkflowState.CANCELLED;
-        if (!mayContinue || !deliverLateSignal()) {
-            fault = end.fault();
-            close(end.state(), end.result(), end.failure());
-        }
-    }
-
-    /**
-     * Gives the code a signal that came after its last look had found none. The journal is cut back to that look, which
-     * is possible only if the code has since done nothing but look for signals without waiting.
-     */
-    private boolean deliverLateSignal() {
-        List<String> unread = signals.names();
-        Set<String> lookedLater = new HashSet<>();
-        int look = -1;
-        for (int i = length - 1; i >= 0 && !unread.isEmpty(); i--) {
-            Slot row = slot(i);
-            if (row == null || row.kind() != HistoryEntry.Kind.SIGNAL || row.phase() == Slot.Phase.CANCELLED) {
-                break;
-            }
-            if (lookedLater.add(row.name()) && row.phase() == Slot.Phase.TIMED_OUT && unread.contains(row.name())) {
-                look = i;
-            }
-            if (row.mark() != Slot.Mark.IMMEDIATE) {
-                break;
-            }
-        }
-        if (look < 0 || cancelledSince(look)) {
-            return false;
-        }
-        for (int i = length - 1; i > look; i--) {
-            Slot row = tables.slots.require(at(i));
-            if (row.phase() == Slot.Phase.OK) {
-                signals.putBack(row.name(), row.value());
-            }
-        }
-        truncate(look + 1);
-        Slot row = tables.slots.require(at(look));
-        move(look, row, Slot.Phase.OK, Objects.requireNonNull(signals.take(row.name())), null);
-        compensating = false;
-        wake = true;
-        return true;
-    }
-
-    /** A cancellation takes no slot of its own, and cannot be undone. */
-    private boolean cancelledSince(int look) {
-        long time = tables.slots.require(at(look)).time();
-        return IntStream.range(0, look)
-                .mapToObj(this::slot)
-                .anyMatch(row -> row != null
-                        && row.time() >= time
-                        && (row.phase() == Slot.Phase.CANCELLED || row.mark() == Slot.Mark.CANCEL_SENT));
-    }
-
-    /** A repeated start must be compared with the first input. A child is never started by a caller. */
-    private void keepFirstInput() {
-        if (atLevel2() && origin.generation() == 0 && origin.parent() == null) {
-            firstInput = origin.spec().input();
-        }
-    }
-
-    private void close(WorkflowState end, Bytes value, String reason) {
-        endOpenSteps();
-        keepFirstInput();
-        List<String> unread = signals.names();
-        signals.clear();
-        state = end;
-        result = value;
-        failure = reason;
-        Origin.Parent parent = origin.parent();
-        if (parent != null) {
-            context.send(parent.shard(), row().endFor(parent, key, atLevel2()));
-        }
-        stall = atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
-        origin = origin.withoutInput();
-        context.wakeCallers(key);
-        context.wakeWorker(new Notice.Closed(key, end, reason, fault, unread));
-    }
-
-    private void continueAsNew(Origin.Spec spec) {
-        endOpenSteps();
-        keepFirstInput();
-        truncate(0);
-        origin = new Origin(
-                tables.serials.next(),
-                origin.runId(),
-                origin.generation() + 1,
-                spec,
-                origin.inputHash(),
-                origin.started(),
-                now,
-                context.token(),
-                origin.parent());
-        failure = "";
-        cancel = cancel == Execution.Cancel.DELIVERED ? Execution.Cancel.NONE : cancel;
-        state = WorkflowState.RUNNING;
         wake = true;
     }
 }

@@ -137,6 +137,18 @@ final class Verifier {
         }
     }
 
+    Optional<WorkflowMismatch> verify(ExportedHistory history) {
+        RunKey key = history.key();
+        Execution run = history.copy().execution();
+        WorkflowType type = engine.catalog().workflow(key.type());
+        String difference =
+                type != null && type.options().version() < run.origin().spec().version()
+                        ? "the history has version " + run.origin().spec().version() + ", and the code is older"
+                        : replay(key, history.copy());
+        return Optional.ofNullable(difference)
+                .map(text -> new WorkflowMismatch(key.type(), key.key(), run.state(), text));
+    }
+
     private @Nullable String replay(RunKey key, JournalTables.Copy copy) {
         WorkflowType type = engine.catalog().workflow(key.type());
         if (type == null) {

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.ShardModule;
@@ -22,12 +23,14 @@ public final class WorkflowModule implements ServiceModule {
     private final ShardModule shards;
     private final SqlSteps sql;
     private final ClosedStore store;
-    private final WorkflowCatalog catalog = new WorkflowCatalog();
+    private final WorkflowCatalog catalog;
     private final EngineChoice choice;
     private volatile @Nullable WorkflowEngine engine;
 
     /** Creates the module. */
-    public WorkflowModule(MusterConfig config, ShardModule shards, ClosedStore store, SqlSteps sql) {
+    public WorkflowModule(
+            MusterConfig config, ShardModule shards, ClosedStore store, SqlSteps sql, CallContexts contexts) {
+        this.catalog = new WorkflowCatalog(contexts);
         this.store = store;
         this.choice = new EngineChoice(config);
         this.shards = shards;

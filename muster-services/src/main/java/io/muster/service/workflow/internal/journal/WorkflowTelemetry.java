@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The metrics and spans of workflows. All spans of one execution share a trace, on whichever node they are made. */
 final class WorkflowTelemetry {
@@ -21,7 +23,7 @@ final class WorkflowTelemetry {
         this.catalog = catalog;
     }
 
-    static String trace(RunKey key, UUID runId) {
+    private static String trace(RunKey key, UUID runId) {
         return "workflow/" + key + "/" + runId;
     }
 
@@ -60,29 +62,34 @@ final class WorkflowTelemetry {
                 .increment();
     }
 
-    /** Links the caller's span to the trace of the execution. */
-    void linkStart(RunKey key, UUID runId) {
-        span(key, runId, "muster.workflow.start").end(null);
+    /** Marks the start in the trace of the execution, which is the caller's if that has one. */
+    void linkStart(RunKey key, UUID runId, @Nullable String parent) {
+        span(key, runId, parent, "muster.workflow.start").end(null);
     }
 
     Tracer.Span replay(RunKey key, Execution run) {
-        return span(key, run.origin().runId(), "muster.workflow.run");
+        return span(key, run.origin().runId(), parentOf(run), "muster.workflow.run");
     }
 
-    private Tracer.Span span(RunKey key, UUID runId, String name) {
+    private static @Nullable String parentOf(Execution run) {
+        return run.extras().given().context().get(CallContexts.TRACE_PARENT);
+    }
+
+    private Tracer.Span span(RunKey key, UUID runId, @Nullable String parent, String name) {
         return telemetry
                 .tracer()
                 .start(
+                        parent,
                         trace(key, runId),
                         name,
                         Map.of("muster.workflow.type", key.type(), "muster.workflow.key", key.key()));
     }
 
-    Tracer.Span activity(String trace, ActivityType type, Attempt attempt) {
+    Tracer.Span activity(RunKey key, Execution run, ActivityType type, Attempt attempt) {
         Map<String, String> attributes = Map.of(
                 "muster.activity.name", type.name(),
                 "muster.activity.key", attempt.key(),
                 "muster.activity.attempt", Integer.toString(attempt.attempt()));
-        return telemetry.tracer().start(trace, "muster.activity", attributes);
+        return telemetry.tracer().start(parentOf(run), trace(key, run.origin().runId()), "muster.activity", attributes);
     }
 }

@@ -38,7 +38,7 @@ class JournalRecoveryTest {
     }
 
     private RunKey child() {
-        return new RunKey("child", tables.executions.require(PARENT).origin().stepKey(0));
+        return new RunKey("child", tables.executions.require(PARENT).origin().stepKey(0, 0));
     }
 
     private void startChild(long input) {
@@ -47,7 +47,7 @@ class JournalRecoveryTest {
 
     /** Starts the child as the parent had done in entries that it has lost. */
     private void startChildOfLostEntries(long parentSerial) {
-        shard.apply(new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0)), 0);
+        shard.apply(new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0, 0)), 0);
     }
 
     private void completeChild() {

@@ -47,9 +47,9 @@ class JournalStateTest {
 
     @Test
     void stepsAfterAContinuationHaveNewKeys() {
-        String before = execution().origin().stepKey(0);
+        String before = execution().origin().stepKey(0, 0);
         advance(new JournalCommand.Continue(SPEC));
-        assertNotEquals(before, execution().origin().stepKey(0));
+        assertNotEquals(before, execution().origin().stepKey(0, 0));
     }
 
     @Test

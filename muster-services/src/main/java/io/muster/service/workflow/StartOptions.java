@@ -1,0 +1,163 @@
+package io.muster.service.workflow;
+
+import io.muster.service.internal.Names;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How an execution is started. Start from {@link #DEFAULT}. The options apply only if the call creates the execution.
+ * This class is immutable.
+ */
+public final class StartOptions {
+    /** No delay, no deadline, no attributes, and {@link IfClosed#KEEP}. */
+    public static final StartOptions DEFAULT =
+            new StartOptions(Duration.ZERO, null, null, Collections.emptySortedMap(), IfClosed.KEEP);
+
+    private static final int ATTRIBUTES_MAX = 16;
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+
+    private final Duration delay;
+    private final @Nullable Duration timeLimit;
+    private final @Nullable Instant deadline;
+    private final SortedMap<String, String> attributes;
+    private final IfClosed ifClosed;
+
+    /** What a start does if its key belongs to a closed execution. */
+    public enum IfClosed {
+        /** It returns that execution if the input is equal, and is a conflict otherwise. */
+        KEEP,
+        /** It fails with the reason {@code CLOSED}. */
+        REFUSE,
+        /** It deletes that execution and starts a new one. A repetition of the call can then start another. */
+        REPLACE,
+        /** It acts as {@link #KEEP} if that execution has completed, and otherwise as {@link #REPLACE}. */
+        REPLACE_UNLESS_COMPLETED
+    }
+
+    private StartOptions(
+            Duration delay,
+            @Nullable Duration timeLimit,
+            @Nullable Instant deadline,
+            SortedMap<String, String> attributes,
+            IfClosed ifClosed) {
+        this.delay = delay;
+        this.timeLimit = timeLimit;
+        this.deadline = deadline;
+        this.attributes = attributes;
+        this.ifClosed = ifClosed;
+    }
+
+    /**
+     * {@return a copy whose code begins after a time}
+     *
+     * @param value at most 100 years; a negative one counts as zero
+     */
+    public StartOptions withDelay(Duration value) {
+        if (value.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException("a delay of " + value + ": use at most 100 years");
+        }
+        return new StartOptions(value.isNegative() ? Duration.ZERO : value, timeLimit, deadline, attributes, ifClosed);
+    }
+
+    /**
+     * {@return a copy that is cancelled if it is still open some time after its delay has ended}
+     *
+     * @param value 1 ms to 100 years
+     */
+    public StartOptions withDeadline(Duration value) {
+        if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException("a deadline after " + value + ": use 1 ms to 100 years");
+        }
+        return new StartOptions(delay, value, null, attributes, ifClosed);
+    }
+
+    /**
+     * {@return a copy that is cancelled if it is still open at a time}
+     *
+     * @param value a time from 1971 to 9999
+     */
+    public StartOptions withDeadline(Instant value) {
+        if (value.isBefore(Instant.EPOCH.plus(Duration.ofDays(365))) || value.isAfter(LATEST)) {
+            throw new IllegalArgumentException("a deadline at " + value + ": use a time from 1971 to 9999");
+        }
+        return new StartOptions(delay, null, value, attributes, ifClosed);
+    }
+
+    /**
+     * {@return a copy with a further attribute, by which a {@link WorkflowSearch} finds the execution}
+     * Monitors can read
+     * attributes, so use no secrets. An execution has at most 16.
+     *
+     * @param name 1 to 64 letters, digits and {@code . _ -}
+     * @param value its text is used, which has 1 to 255 characters
+     */
+    public StartOptions withAttribute(String name, Object value) {
+        SortedMap<String, String> more = with(attributes, name, value);
+        return new StartOptions(delay, timeLimit, deadline, more, ifClosed);
+    }
+
+    /** Returns a checked and unmodifiable copy of some attributes, with one more. */
+    static SortedMap<String, String> with(SortedMap<String, String> attributes, String name, Object value) {
+        if (!name.matches("[\\p{L}\\p{N}._-]{1,64}")) {
+            throw new IllegalArgumentException("'" + Names.shown(name, 70)
+                    + "' is not a name for an attribute: use 1 to 64 letters, digits and . _ -");
+        }
+        SortedMap<String, String> more = new TreeMap<>(attributes);
+        more.put(name, Names.check("value of the attribute '" + name + "'", Objects.toString(value, null)));
+        if (more.size() > ATTRIBUTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the attribute '" + name + "' is one too many: use at most " + ATTRIBUTES_MAX);
+        }
+        return Collections.unmodifiableSortedMap(more);
+    }
+
+    /**
+     * {@return a copy with another rule for the key of a closed execution}
+     *
+     * @param value the rule
+     */
+    public StartOptions withIfClosed(IfClosed value) {
+        return new StartOptions(delay, timeLimit, deadline, attributes, Objects.requireNonNull(value, "ifClosed"));
+    }
+
+    /** {@return the time before the code begins} */
+    public Duration delay() {
+        return delay;
+    }
+
+    /** {@return the deadline, if it was given as a time after the delay} */
+    public Optional<Duration> timeLimit() {
+        return Optional.ofNullable(timeLimit);
+    }
+
+    /** {@return the deadline, if it was given as an instant} */
+    public Optional<Instant> deadline() {
+        return Optional.ofNullable(deadline);
+    }
+
+    /** {@return the attributes by name} */
+    public SortedMap<String, String> attributes() {
+        return attributes;
+    }
+
+    /** {@return the rule for the key of a closed execution} */
+    public IfClosed ifClosed() {
+        return ifClosed;
+    }
+
+    /** {@return whether these options ask for nothing that {@link #DEFAULT} does not} */
+    public boolean isDefault() {
+        return delay.isZero()
+                && timeLimit == null
+                && deadline == null
+                && attributes.isEmpty()
+                && ifClosed == IfClosed.KEEP;
+    }
+}

@@ -1,0 +1,68 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.ServiceException;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.WorkflowState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Applies an operator's action to the executions on one page of a search. */
+final class BulkActions {
+    private static final int EXAMPLES_MAX = 100;
+
+    /** These concern one execution. Any other failure would also hit the next one, so it ends the call. */
+    private static final Set<ServiceException.Reason> REFUSALS = Set.of(
+            ServiceException.Reason.CONFLICT,
+            ServiceException.Reason.CLOSED,
+            ServiceException.Reason.NOT_FOUND,
+            ServiceException.Reason.MISUSE);
+
+    private BulkActions() {}
+
+    static WorkflowSearch.Progress apply(
+            WorkflowEngine engine, WorkflowSearch.Action action, WorkflowSearch search, boolean dryRun) {
+        WorkflowPage page = engine.search(search);
+        List<WorkflowInfo> matched = page.executions().stream()
+                .filter(info -> applies(action, info.state()))
+                .toList();
+        List<String> examples = new ArrayList<>();
+        for (WorkflowInfo info : matched) {
+            try {
+                if (dryRun) {
+                    examples.add(info.type() + "/" + info.key());
+                } else {
+                    apply(engine, action, info);
+                }
+            } catch (ServiceException e) {
+                if (!REFUSALS.contains(e.reason())) {
+                    throw e;
+                }
+                examples.add(String.valueOf(e.getMessage()));
+            }
+        }
+        int refused = dryRun ? 0 : examples.size();
+        return new WorkflowSearch.Progress(
+                matched.size(),
+                dryRun ? 0 : matched.size() - refused,
+                refused,
+                examples.subList(0, Math.min(examples.size(), EXAMPLES_MAX)),
+                page.cursor());
+    }
+
+    private static boolean applies(WorkflowSearch.Action action, WorkflowState state) {
+        return action == WorkflowSearch.Action.RETRY
+                ? state == WorkflowState.FAILED || state == WorkflowState.PARKED
+                : !state.closed();
+    }
+
+    private static void apply(WorkflowEngine engine, WorkflowSearch.Action action, WorkflowInfo info) {
+        switch (action) {
+            case RETRY -> engine.retry(info.type(), info.key(), -1);
+            case CANCEL -> engine.cancel(info.type(), info.key());
+            case TERMINATE -> engine.terminate(info.type(), info.key(), "terminated with all that a search had found");
+        }
+    }
+}

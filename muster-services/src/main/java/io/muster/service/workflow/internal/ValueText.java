@@ -1,0 +1,130 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.codec.UntypedJson;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.json.Json;
+import io.muster.service.workflow.WorkflowDetails;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows stored values as JSON, with their sensitive fields masked. It uses the application's types where this node has
+ * them, and the field names in the bytes otherwise. An absent value is the empty string.
+ */
+public final class ValueText {
+    private final WorkflowCatalog catalog;
+    private final Set<String> sensitive;
+
+    /** Creates the view of a node; {@code recorded} describes the sensitive fields that other nodes have reported. */
+    public ValueText(WorkflowCatalog catalog, Collection<String> recorded) {
+        this.catalog = catalog;
+        this.sensitive = new HashSet<>(recorded);
+        sensitive.addAll(catalog.payloads().sensitiveFields());
+    }
+
+    private static String firstOf(@Nullable Bytes bytes, Supplier<@Nullable String> typed, Supplier<String> untyped) {
+        if (bytes == null || bytes.size() == 0) {
+            return "";
+        }
+        try {
+            String json = typed.get();
+            return json != null ? json : untyped.get();
+        } catch (RuntimeException typeHasChanged) {
+            return untyped.get();
+        }
+    }
+
+    private String untyped(@Nullable Bytes bytes) {
+        return bytes == null ? "" : UntypedJson.of(bytes.array(), sensitive);
+    }
+
+    /** Shows the input of a workflow. */
+    public String input(String workflow, @Nullable Bytes bytes) {
+        WorkflowType type = catalog.workflow(workflow);
+        return firstOf(
+                bytes,
+                () -> type == null || bytes == null ? null : type.inputCodec().toJson(bytes.array(), sensitive),
+                () -> untyped(bytes));
+    }
+
+    /** Shows the result of a workflow. */
+    public String result(String workflow, Bytes bytes) {
+        WorkflowType type = catalog.workflow(workflow);
+        return firstOf(
+                bytes,
+                () -> type == null ? null : type.resultCodec().toJson(bytes.array(), sensitive),
+                () -> untyped(bytes));
+    }
+
+    /** Shows the arguments of an activity. */
+    public String arguments(String activity, @Nullable Bytes bytes) {
+        ActivityType type = catalog.activity(activity);
+        return bytes == null
+                ? ""
+                : firstOf(
+                        bytes,
+                        () -> type == null ? null : type.argumentsCodec().toJson(bytes.array(), sensitive),
+                        () -> UntypedJson.ofArguments(activity, bytes.array(), sensitive));
+    }
+
+    /** Shows the result of an activity. */
+    public String activityResult(String activity, Bytes bytes) {
+        ActivityType type = catalog.activity(activity);
+        return firstOf(
+                bytes,
+                () -> type == null ? null : type.resultCodec().toJson(bytes.array(), sensitive),
+                () -> untyped(bytes));
+    }
+
+    /** Shows a {@link Payloads.Signal}. */
+    public String typed(@Nullable Bytes envelope) {
+        if (envelope == null || envelope.size() == 0) {
+            return "";
+        }
+        Payloads.Signal signal = Payloads.Signal.of(envelope);
+        var codec = catalog.payloads().knownCodec(signal.type());
+        return firstOf(
+                signal.value(),
+                () -> codec == null ? null : codec.toJson(signal.value().array(), sensitive),
+                () -> untyped(signal.value()));
+    }
+
+    /** Shows the answer to a request, or its refusal. */
+    public String answer(WorkflowEngine.@Nullable Answer answer) {
+        return answer == null
+                ? ""
+                : answer.refusal() != null ? Json.write("refused: " + answer.refusal()) : typed(answer.value());
+    }
+
+    /** Describes an unread signal. */
+    public WorkflowDetails.Signal signal(String name, Bytes envelope) {
+        Payloads.Signal signal = Payloads.Signal.of(envelope);
+        return new WorkflowDetails.Signal(name, signal.type(), typed(envelope), signal.request() != null);
+    }
+
+    /** Describes a failed attempt. */
+    public static WorkflowDetails.Failure failure(int attempt, Instant time, String node, Fault fault) {
+        Fault root = fault;
+        while (root.cause() != null) {
+            root = root.cause();
+        }
+        return new WorkflowDetails.Failure(attempt, time, node, fault.text(), root.text(), stackTrace(fault));
+    }
+
+    /** Returns a stored exception as Java prints it, or the empty string if no frames are kept. */
+    public static String stackTrace(@Nullable Fault fault) {
+        Throwable recorded = fault == null ? null : fault.recorded();
+        if (recorded == null) {
+            return fault == null || fault.cause() == null ? "" : stackTrace(fault.cause());
+        }
+        StringWriter text = new StringWriter();
+        recorded.printStackTrace(new PrintWriter(text));
+        return text.toString();
+    }
+}

@@ -1,0 +1,230 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Table;
+import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated data beside the journals of open executions: published values, replaced steps, requests and
+ * checkpoints. It also has the sensitive fields that any node has reported, so that every node can mask them.
+ */
+final class Attachments {
+    /** The answered requests of one execution whose keys are remembered. */
+    static final int ANSWERS_MAX = 1000;
+
+    private static final int UNANSWERED_MAX = 2 * WorkflowEngine.SIGNALS_MAX;
+    private static final long ANSWER_BYTES_MAX = 1 << 20;
+    private static final int SENSITIVE_MAX = 10_000;
+
+    final Table<RunKey, Annex> annexes;
+    final Table<Slot.Key, Checkpoint> checkpoints;
+    private final Table<RequestKey, Request> requests;
+    private final Table<String, Boolean> sensitive;
+    private final Map<RunKey, TreeMap<Long, String>> requestIds = new HashMap<>();
+    private final TreeSet<Slot.Key> checkpointKeys = new TreeSet<>();
+
+    /** The published values of an execution, and the steps that its retries have replaced. */
+    record Annex(SortedMap<String, Bytes> published, List<ReplacedStep> replaced) {
+        static final Annex NONE = new Annex(Collections.emptySortedMap(), List.of());
+
+        long weight() {
+            return 200
+                    + published.entrySet().stream()
+                            .mapToLong(each -> 100L
+                                    + each.getKey().length()
+                                    + each.getValue().size())
+                            .sum()
+                    + replaced.stream().mapToLong(ReplacedStep::weight).sum();
+        }
+    }
+
+    record ReplacedStep(int slot, Slot row, String key, boolean compensation) {
+        long weight() {
+            return 100 + row.weight() + row.detailWeight();
+        }
+    }
+
+    /** The latest progress of an activity. {@code time} is the log time of its heartbeat. */
+    record Checkpoint(String name, Bytes value, JournalCommand.Timing attempt, long time) {}
+
+    record RequestKey(RunKey key, String id) {}
+
+    /** A request, with the hash of its name and value. */
+    record Request(String id, long number, long hash, WorkflowEngine.@Nullable Answer answer) {
+        long weight() {
+            return 400L
+                    + id.length()
+                    + (answer == null
+                            ? 0
+                            : answer.value().size()
+                                    + Objects.toString(answer.refusal(), "").length());
+        }
+    }
+
+    /** What a closed execution keeps of all this, and the signals that it never read. */
+    record Kept(Annex annex, List<Request> requests, List<JournalTables.Signal> unread) {
+        static final Kept NONE = new Kept(Annex.NONE, List.of(), List.of());
+
+        @Nullable
+        Request request(String id) {
+            return requests.stream()
+                    .filter(each -> each.id().equals(id))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    Attachments(PartTables tables) {
+        annexes = tables.table("annexes", RunKey.class, Annex.class, (key, row) -> row.weight());
+        checkpoints = tables.table(
+                "checkpoints",
+                Slot.Key.class,
+                Checkpoint.class,
+                (key, row) -> 400L + row.value().size());
+        requests = tables.table("requests", RequestKey.class, Request.class, (key, row) -> row.weight());
+        sensitive = tables.table("sensitive", String.class, Boolean.class, (field, row) -> 0);
+        requests.index((key, before, after) -> {
+            TreeMap<Long, String> ids = requestIds.computeIfAbsent(key.key(), same -> new TreeMap<>());
+            if (after != null) {
+                ids.put(after.number(), key.id());
+            } else if (before != null && ids.remove(before.number()) != null && ids.isEmpty()) {
+                requestIds.remove(key.key());
+            }
+        });
+        checkpoints.index((key, before, after) -> {
+            if (after != null) {
+                checkpointKeys.add(key);
+            } else {
+                checkpointKeys.remove(key);
+            }
+        });
+    }
+
+    static long hash(String requestName, Bytes value) {
+        return requestName.hashCode()
+                ^ ByteBuffer.wrap(Payloads.sha256(value.array())).getLong();
+    }
+
+    Annex annex(RunKey key) {
+        return Objects.requireNonNullElse(annexes.find(key), Annex.NONE);
+    }
+
+    /** Sets values. Those of earlier runs that the code has not set again give way if the limits require it. */
+    void publish(RunKey key, SortedMap<String, Bytes> values) {
+        Annex annex = annex(key);
+        SortedMap<String, Bytes> all = new TreeMap<>(annex.published());
+        all.putAll(values);
+        for (String name : annex.published().keySet()) {
+            boolean over = all.size() > 2 * Steps.PUBLISHED_MAX
+                    || all.values().stream().mapToLong(Bytes::size).sum() > 2L * Payloads.BYTES_MAX;
+            if (!over) {
+                break;
+            }
+            if (!values.containsKey(name)) {
+                all.remove(name);
+            }
+        }
+        annexes.put(key, new Annex(all, annex.replaced()));
+    }
+
+    @Nullable
+    Request request(RunKey key, String id) {
+        return requests.find(new RequestKey(key, id));
+    }
+
+    private List<Request> requests(RunKey key) {
+        TreeMap<Long, String> ids = requestIds.get(key);
+        return ids == null
+                ? List.of()
+                : ids.values().stream()
+                        .map(id -> requests.require(new RequestKey(key, id)))
+                        .toList();
+    }
+
+    /** Returns whether the code has left so many requests unanswered that no further one is taken. */
+    boolean full(RunKey key) {
+        TreeMap<Long, String> ids = requestIds.get(key);
+        return ids != null
+                && ids.size() >= UNANSWERED_MAX
+                && requests(key).stream().filter(each -> each.answer() == null).count() >= UNANSWERED_MAX;
+    }
+
+    void add(RunKey key, Request request) {
+        requests.put(new RequestKey(key, request.id()), request);
+    }
+
+    /** Stores the first answer to a request, and forgets the oldest answers beyond the limits. */
+    void answer(RunKey key, String id, WorkflowEngine.Answer answer) {
+        Request open = request(key, id);
+        if (open == null || open.answer() != null) {
+            return;
+        }
+        int count = 1;
+        long bytes = answer.value().size();
+        for (Request older : requests(key).reversed()) {
+            if (older.answer() != null) {
+                bytes += older.answer().value().size();
+                if (++count > ANSWERS_MAX || bytes > ANSWER_BYTES_MAX) {
+                    requests.remove(new RequestKey(key, older.id()));
+                }
+            }
+        }
+        add(key, new Request(id, open.number(), open.hash(), answer));
+    }
+
+    SortedMap<Integer, Checkpoint> checkpoints(long serial) {
+        SortedMap<Integer, Checkpoint> found = new TreeMap<>();
+        for (Slot.Key key : checkpointKeys.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
+            found.put(key.slot(), checkpoints.require(key));
+        }
+        return found;
+    }
+
+    void removeCheckpoints(long serial) {
+        if (checkpoints.size() > 0) {
+            checkpoints(serial).keySet().forEach(slot -> checkpoints.remove(new Slot.Key(serial, slot)));
+        }
+    }
+
+    /** Returns the data of an open execution as a closed one keeps it, or null if there is none. */
+    @Nullable
+    Kept kept(RunKey key, List<JournalTables.Signal> unread) {
+        Kept kept = new Kept(annex(key), requests(key), unread);
+        return kept.equals(Kept.NONE) ? null : kept;
+    }
+
+    void remove(RunKey key) {
+        annexes.remove(key);
+        requests(key).forEach(request -> requests.remove(new RequestKey(key, request.id())));
+    }
+
+    void restore(RunKey key, Kept kept) {
+        if (!kept.annex().equals(Annex.NONE)) {
+            annexes.put(key, kept.annex());
+        }
+        kept.requests().forEach(request -> add(key, request));
+    }
+
+    void addSensitive(List<String> fields) {
+        fields.stream()
+                .takeWhile(field -> sensitive.size() < SENSITIVE_MAX)
+                .forEach(field -> sensitive.put(field, true));
+    }
+
+    List<String> sensitive() {
+        return List.copyOf(sensitive.rows().keySet());
+    }
+}

@@ -1,0 +1,82 @@
+package io.muster.service.workflow.internal.journal;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data that only some executions have. It is part of their row from command level 2 on.
+ *
+ * @param given what the start has asked for
+ * @param round the number of retries and restarts that have replaced steps
+ * @param compensations where the compensations are, or null before the first
+ * @param retryPoint what the code had seen when it failed or was parked, or null
+ */
+record Extras(
+        Given given,
+        int round,
+        @Nullable Compensations compensations,
+        @Nullable RetryPoint retryPoint) {
+    /** Stands for the absence of extras, and is not stored. */
+    static final Extras NONE = new Extras(Given.NONE, 0, null, null);
+
+    /**
+     * The options of a start.
+     *
+     * @param attributes the attributes for searches
+     * @param context the values of the context carriers
+     * @param deadline the log time of the cancellation, or 0
+     * @param firstSignalKey the idempotency key of the signal that came with the start, or empty
+     */
+    record Given(
+            SortedMap<String, String> attributes,
+            SortedMap<String, String> context,
+            long deadline,
+            String firstSignalKey) {
+        static final Given NONE = new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "");
+
+        Given withDeadline(long time) {
+            return new Given(attributes, context, time, firstSignalKey);
+        }
+    }
+
+    /**
+     * The compensations of a run.
+     *
+     * @param firstSlot the slot of their first step
+     * @param undoneFrom the first slot that they have undone; {@code firstSlot} if they have made no step
+     */
+    record Compensations(int firstSlot, int undoneFrom) {}
+
+    /**
+     * What decides which steps a retry runs again.
+     *
+     * @param failedSlot the step whose failure has ended the code, or -1
+     * @param calls the steps that the code had made when it saw that failure, or else when it ended
+     * @param seen the failures that the code has seen
+     */
+    record RetryPoint(int failedSlot, int calls, List<Seen> seen) {}
+
+    /** A failed step, and the number of steps that the code had made when it saw the failure. */
+    record Seen(int slot, int calls) {}
+
+    Extras with(@Nullable Compensations nextCompensations, @Nullable RetryPoint nextPoint) {
+        return new Extras(given, round, nextCompensations, nextPoint);
+    }
+
+    /** Returns the form in a row. */
+    @Nullable
+    Extras stored() {
+        return equals(NONE) ? null : this;
+    }
+
+    long weight() {
+        long characters = Stream.concat(given.attributes().entrySet().stream(), given.context().entrySet().stream())
+                .mapToLong(entry ->
+                        100L + entry.getKey().length() + entry.getValue().length())
+                .sum();
+        return 100 + characters + SearchIndex.weight(given.attributes());
+    }
+}

@@ -1,0 +1,68 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.codec.Added;
+import io.muster.service.workflow.internal.Fault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the journal keeps of a step for operators, and for the keys of steps that run again.
+ *
+ * @param started the log time at which the step or its first attempt began; 0 after a resumption
+ * @param node the node of an activity's latest attempt, or null
+ * @param round the number of retries and restarts before the step was made
+ * @param earlier the failed attempts before the latest attempt, or null
+ */
+record StepTrace(
+        long started,
+        @Added(level = 2) @Nullable String node,
+        @Added(level = 2) int round,
+        @Added(level = 2) @Nullable Failures earlier) {
+    private static final int FAILURES_MAX = 9;
+
+    record Failures(List<Failure> attempts) {}
+
+    record Failure(int attempt, long time, String node, Fault fault) {}
+
+    List<Failure> failures() {
+        return earlier == null ? List.of() : earlier.attempts();
+    }
+
+    /** Returns the trace after a further attempt. The first failure stays, because it often explains the others. */
+    StepTrace after(@Nullable Slot previous, JournalCommand.@Nullable Timing timing, long now) {
+        List<Failure> kept = new ArrayList<>(failures());
+        Fault fault = previous == null ? null : previous.fault();
+        if (previous != null && fault != null) {
+            Fault withoutFields = new Fault(fault.type(), fault.message(), fault.stack(), fault.cause(), null);
+            kept.add(new Failure(
+                    previous.attempts(), previous.time(), Objects.requireNonNullElse(node, ""), withoutFields));
+        }
+        if (kept.size() > FAILURES_MAX) {
+            kept.remove(1);
+        }
+        long begun = previous != null && started != 0 ? started : now - (timing == null ? 0 : timing.millis());
+        return new StepTrace(
+                begun,
+                timing == null ? null : timing.node(),
+                round,
+                kept.isEmpty() ? null : new Failures(List.copyOf(kept)));
+    }
+
+    StepTrace resumed() {
+        return new StepTrace(0, node, round, earlier);
+    }
+
+    StepTrace abridged() {
+        return new StepTrace(started, node, round, null);
+    }
+
+    long weight() {
+        long weight = 0;
+        for (Failure failure : failures()) {
+            weight += 200 + failure.fault().message().length() + failure.fault().detailWeight();
+        }
+        return weight;
+    }
+}
