@@ -2,12 +2,10 @@ package io.muster.temporal;
 
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.internal.ActivitySlots;
 import io.muster.service.workflow.internal.ActivityType;
-import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.temporal.activity.Activity;
@@ -76,19 +74,21 @@ final class ActivityHost implements DynamicActivity {
         Stored.Call call = Stored.decode(Stored.Call.class, arguments.get(0, byte[].class));
         String row = SQL_PREFIX + call.stepKey() + "#" + call.attempt() + "/"
                 + context.getInfo().getWorkflowId();
+        RunningAttempt attempt =
+                new RunningAttempt(call, type, catalog, host, context.getHeartbeatDetails(byte[].class));
         CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         CompletableFuture<SqlSteps.Result> done = new CompletableFuture<>();
-        Thread code = host.start("muster-activity", () -> done.complete(inSlot(type, call, row, admitted)));
+        Thread code = host.start("muster-activity", () -> done.complete(inSlot(attempt, row, admitted)));
         try {
-            awaitSlot(name, context, admitted);
-            return switch (supervise(type, context, code, done)) {
+            awaitSlot(attempt, context, admitted);
+            return switch (supervise(attempt, context, code, done)) {
                 case SqlSteps.Committed committed -> committed.result().array();
                 case SqlSteps.Failed failed -> {
                     if (stopping) {
                         throw handOver(name);
                     }
-                    report(type, call, failed.cause());
-                    yield failure(type, call, failed.cause()).array();
+                    attempt.report(failed.cause());
+                    yield attempt.failure(failed.cause()).array();
                 }
                 case SqlSteps.Stalled stalled ->
                     throw ApplicationFailure.newFailure(
@@ -100,6 +100,7 @@ final class ActivityHost implements DynamicActivity {
             throw handOver(name);
         } finally {
             admitted.complete(false);
+            attempt.giveUp();
             if (!done.isDone()) {
                 code.interrupt();
             }
@@ -111,15 +112,15 @@ final class ActivityHost implements DynamicActivity {
     }
 
     /** Runs the attempt once it has a slot, unless its supervisor has given up by then. */
-    private SqlSteps.Result inSlot(
-            ActivityType type, Stored.Call call, String row, CompletableFuture<Boolean> admitted) {
+    private SqlSteps.Result inSlot(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
+        ActivityType type = attempt.type;
         try {
             ActivitySlots.Slot slot = catalog.monitor().slots().acquire(intake::blocked);
             try (slot) {
                 if (stopping || !admitted.complete(true)) {
                     return new SqlSteps.Stalled("the attempt has not begun");
                 }
-                return type.options().sql() ? withSql(type, call, row) : plain(type, call);
+                return type.options().sql() ? withSql(attempt, row) : plain(attempt);
             }
         } catch (InterruptedException | RuntimeException | Error e) {
             // An SQL step may have committed, and only its repetition can tell.
@@ -128,59 +129,59 @@ final class ActivityHost implements DynamicActivity {
     }
 
     /** The heartbeats tell {@code describe()} what the attempt waits for. */
-    private void awaitSlot(String activity, ActivityExecutionContext context, CompletableFuture<Boolean> admitted)
+    private void awaitSlot(
+            RunningAttempt attempt, ActivityExecutionContext context, CompletableFuture<Boolean> admitted)
             throws InterruptedException {
         long deadline = Waits.deadline(host, SLOT_WAIT_MAX);
         while (!Waits.done(host, admitted, HEARTBEAT.dividedBy(2))) {
             String wait = catalog.monitor().slots().describeWait(node);
             if ((stopping || !Waits.left(host, deadline).isPositive()) && admitted.complete(false)) {
-                throw stopping ? handOver(activity) : ApplicationFailure.newFailure(wait, STALLED);
+                throw stopping ? handOver(attempt.type.name()) : ApplicationFailure.newFailure(wait, STALLED);
             }
-            context.heartbeat(wait.getBytes(StandardCharsets.UTF_8));
+            context.heartbeat(attempt.heartbeat(wait.getBytes(StandardCharsets.UTF_8)));
         }
     }
 
-    private void report(ActivityType type, Stored.Call call, Throwable cause) {
-        catalog.monitor().attemptFailed(type, attempt(call), cause, type.retryAfter(call.used(), cause));
-    }
-
     private SqlSteps.Result supervise(
-            ActivityType type, ActivityExecutionContext context, Thread code, CompletableFuture<SqlSteps.Result> done)
+            RunningAttempt attempt,
+            ActivityExecutionContext context,
+            Thread code,
+            CompletableFuture<SqlSteps.Result> done)
             throws InterruptedException {
-        Duration timeout = type.options().timeout();
+        ActivityType type = attempt.type;
+        Duration timeout = attempt.timeout();
         // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
-        if (beatUntil(done, context, type.options().sql() ? Requests.longestAttempt(type) : timeout)) {
+        if (beatUntil(done, attempt, context, type.options().sql() ? Requests.longestAttempt(type) : timeout)) {
             return Waits.result(done);
         }
         if (type.options().sql()) {
             return new SqlSteps.Stalled("it did not answer");
         }
+        attempt.giveUp();
         code.interrupt();
-        return beatUntil(done, context, GRACE) && Waits.result(done) instanceof SqlSteps.Committed committed
+        return beatUntil(done, attempt, context, GRACE) && Waits.result(done) instanceof SqlSteps.Committed committed
                 ? committed
                 : new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
     }
 
-    private boolean beatUntil(CompletableFuture<?> done, ActivityExecutionContext context, Duration limit)
+    private boolean beatUntil(
+            CompletableFuture<?> done, RunningAttempt attempt, ActivityExecutionContext context, Duration limit)
             throws InterruptedException {
         long deadline = Waits.deadline(host, limit);
         while (!Waits.done(host, done, Waits.min(HEARTBEAT.dividedBy(2), Waits.left(host, deadline)))) {
             if (!Waits.left(host, deadline).isPositive()) {
                 return false;
             }
-            context.heartbeat(null);
+            context.heartbeat(attempt.heartbeat(null));
         }
         return true;
     }
 
-    private static Attempt attempt(Stored.Call call) {
-        return new Attempt(call.stepKey(), call.attempt(), 0, call.workflowKey(), null);
-    }
-
-    private static SqlSteps.Result plain(ActivityType type, Stored.Call call) {
+    private static SqlSteps.Result plain(RunningAttempt attempt) {
         try {
-            return new SqlSteps.Committed(success(call, type.attempt(call.arguments(), attempt(call))));
-        } catch (Exception e) {
+            return new SqlSteps.Committed(
+                    attempt.success(attempt.type.attempt(attempt.call.arguments(), attempt.context())));
+        } catch (Throwable e) {
             return new SqlSteps.Failed(e);
         }
     }
@@ -189,32 +190,22 @@ final class ActivityHost implements DynamicActivity {
      * There is no fence, so a node that Temporal has given up may still run this attempt. Each attempt therefore has a
      * row, which a failure takes too: the first outcome stands, and a later one cannot commit.
      */
-    private SqlSteps.Result withSql(ActivityType type, Stored.Call call, String row) {
-        SqlSteps.Step step = new SqlSteps.Step(SQL_SHARD, 0, row, type.options().timeout());
+    private SqlSteps.Result withSql(RunningAttempt attempt, String row) {
+        SqlSteps.Step step = new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout());
         SqlSteps.Result result = sql.run(
                 step,
-                connection -> success(
-                        call, type.attempt(call.arguments(), attempt(call).with(connection))));
+                connection -> attempt.success(attempt.type.attempt(
+                        attempt.call.arguments(), attempt.context().with(connection))));
         if (result instanceof SqlSteps.Failed failed) {
             if (stopping) {
                 return failed;
             }
-            report(type, call, failed.cause());
+            attempt.report(failed.cause());
             SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, GRACE);
-            result = sql.run(seal, connection -> failure(type, call, failed.cause()));
+            result = sql.run(seal, connection -> attempt.failure(failed.cause()));
         }
         return result instanceof SqlSteps.Failed unsealed
                 ? new SqlSteps.Stalled(Fault.of(unsealed.cause()).text())
                 : result;
-    }
-
-    private static Bytes success(Stored.Call call, Bytes value) {
-        return Bytes.of(Stored.encode(Stored.Outcome.of(value).repeating(call.recorded())));
-    }
-
-    private static Bytes failure(ActivityType type, Stored.Call call, Throwable cause) {
-        long retryAfter =
-                type.retryAfter(call.used(), cause).map(Duration::toMillis).orElse(-1L);
-        return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, type.fault(cause), retryAfter, call.recorded())));
     }
 }

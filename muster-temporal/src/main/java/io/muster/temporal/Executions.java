@@ -11,6 +11,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Pages;
 import io.muster.service.workflow.internal.WorkflowEngine.Snapshot;
+import io.temporal.api.common.v1.Memo;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.enums.v1.HistoryEventFilterType;
@@ -33,6 +34,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads executions from Temporal. It needs no worker and runs no workflow code. */
 final class Executions {
@@ -57,7 +60,24 @@ final class Executions {
     private final Server server;
 
     /** The latest run of an execution. */
-    record Found(WorkflowExecution run, Stored.Origin origin, Snapshot snapshot) {
+    record Found(
+            WorkflowExecution run,
+            Stored.Origin origin,
+            Snapshot snapshot,
+            DescribeWorkflowExecutionResponse response) {
+        Stored.Progress progress() {
+            return Stored.decode(
+                    Stored.Progress.class,
+                    response.getWorkflowExecutionInfo().getMemo().getFieldsOrThrow(Stored.PROGRESS));
+        }
+
+        Stored.Told told() {
+            Memo memo = response.getWorkflowExecutionInfo().getMemo();
+            return memo.containsFields(Stored.TOLD)
+                    ? Stored.decode(Stored.Told.class, memo.getFieldsOrThrow(Stored.TOLD))
+                    : Stored.Told.NONE;
+        }
+
         WorkflowState state() {
             return snapshot.info().state();
         }
@@ -131,7 +151,7 @@ final class Executions {
                 Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
                 Instant.ofEpochMilli(
                         open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
-        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), progress.fault()));
+        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), progress.fault()), response);
     }
 
     private Condition open(DescribeWorkflowExecutionResponse response, Stored.Progress progress) {
@@ -158,13 +178,21 @@ final class Executions {
         return new Condition(progress.state(), waitingFor, progress.failure(), Bytes.EMPTY);
     }
 
+    /** Returns the progress that a running attempt has reported, or null. */
+    static @Nullable Bytes checkpoint(PendingActivityInfo activity) {
+        return activity.getHeartbeatDetails().getPayloadsCount() == 0
+                ? null
+                : RunningAttempt.checkpointIn(
+                        activity.getHeartbeatDetails().getPayloads(0).getData().toByteArray());
+    }
+
     /** Returns what keeps an attempt from running. */
     private static Optional<String> obstacle(PendingActivityInfo activity) {
         if (activity.getPaused()) {
             return Optional.of("the end of the pause of activity '"
                     + activity.getActivityType().getName() + "' in Temporal");
         }
-        if (activity.getHeartbeatDetails().getPayloadsCount() > 0) {
+        if (activity.getHeartbeatDetails().getPayloadsCount() > 0 && checkpoint(activity) == null) {
             return Optional.of(
                     activity.getHeartbeatDetails().getPayloads(0).getData().toStringUtf8());
         }
@@ -278,6 +306,12 @@ final class Executions {
     /** Returns the executions that may match a query, ignoring its cursor. Temporal cannot sort them by id. */
     NavigableSet<Pages.Position> candidates(WorkflowQuery query) {
         NavigableSet<Pages.Position> found = new TreeSet<>();
+        forEachCandidate(query, info -> found.add(WorkflowIds.position(info)));
+        return found;
+    }
+
+    /** Passes on each run that Temporal lists for a query. Its state may differ, and a later run may have its key. */
+    void forEachCandidate(WorkflowQuery query, Consumer<WorkflowExecutionInfo> action) {
         var request = ListWorkflowExecutionsRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setPageSize(PAGE)
@@ -290,7 +324,7 @@ final class Executions {
                 Pages.Position name = WorkflowIds.position(info);
                 if ((query.type() == null || name.type().equals(query.type()))
                         && name.key().startsWith(query.keyPrefix())) {
-                    found.add(name);
+                    action.accept(info);
                 }
             }
             seen += page.getExecutionsCount();
@@ -303,7 +337,6 @@ final class Executions {
             }
             request.setNextPageToken(page.getNextPageToken());
         } while (!request.getNextPageToken().isEmpty());
-        return found;
     }
 
     private String filter(WorkflowQuery query) {

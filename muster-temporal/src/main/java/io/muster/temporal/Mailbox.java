@@ -89,8 +89,15 @@ final class Mailbox implements DynamicSignalHandler {
         return null;
     }
 
-    Stored.Start passOn(Stored.Origin next, Bytes input, boolean cancelRequested) {
+    Stored.Start passOn(Stored.Origin next, Bytes input, boolean cancelRequested, Stored.@Nullable Told told) {
         return new Stored.Start(
-                next, input, List.copyOf(unread), List.copyOf(keys), cancelRequested, recorded, List.copyOf(nonces));
+                next,
+                input,
+                List.copyOf(unread),
+                List.copyOf(keys),
+                cancelRequested,
+                recorded,
+                List.copyOf(nonces),
+                told);
     }
 }

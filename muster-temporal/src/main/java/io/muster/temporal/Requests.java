@@ -17,8 +17,12 @@ import io.temporal.workflow.ChildWorkflowOptions;
 import io.temporal.workflow.Workflow;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks Temporal for the attempts and the children of one run. The SDK shows a replay only their outcomes, so each
@@ -54,13 +58,19 @@ final class Requests {
                         .build())
                 .build();
         int number = step.attempts + 1;
+        step.begun = step.attempts == step.forgiven ? Step.now() : step.begun;
+        var inherited = new Stored.Inherited(
+                Duration.between(step.begun, Step.now()).toMillis(),
+                step.checkpoint,
+                origin.given().context());
         byte[] call = Stored.encode(new Stored.Call(
                 origin.stepKey(step.slot),
                 key,
                 number,
                 number - step.forgiven,
                 step.arguments,
-                type.checksArguments() ? RecordedArguments.of(caller, step.arguments) : null));
+                type.checksArguments() ? RecordedArguments.of(caller, step.arguments) : null,
+                inherited.equals(Stored.Inherited.NONE) ? null : inherited));
         tasks.reserve(call.length);
         step.attempting = true;
         step.request(() -> Workflow.newUntypedActivityStub(options)
@@ -74,7 +84,13 @@ final class Requests {
         String childKey = origin.stepKey(step.slot);
         String runId = UUID.nameUUIDFromBytes(childKey.getBytes(StandardCharsets.UTF_8))
                 .toString();
-        var first = new Stored.Origin(runId, 0, type.options().version(), Bytes.EMPTY, 0);
+        var first = new Stored.Origin(
+                runId,
+                0,
+                type.options().version(),
+                Bytes.EMPTY,
+                0,
+                new Stored.Given(Collections.emptySortedMap(), origin.given().context(), 0, "").stored());
         // The name of a workflow has at most 100 characters, so this id is never too long.
         String name = WorkflowIds.name(type.name(), childKey);
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
@@ -90,6 +106,23 @@ final class Requests {
                 .executeAsync(byte[].class, new Object[] {start})
                 .handle((bytes, failed) ->
                         failed == null ? Stored.decode(Stored.Outcome.class, bytes) : childFailure(failed)));
+    }
+
+    /** Parks the run if the code that made a call now makes it with other arguments. */
+    void compare(Step step, @Nullable RecordedArguments recorded, WorkflowRun.Listener listener) {
+        Function<Bytes, String> printer = step.printer;
+        if (recorded == null || printer == null || recorded.matches(step.arguments)) {
+            return;
+        }
+        String difference =
+                "step " + step.slot + " was recorded as " + step.kind.name().toLowerCase(Locale.ROOT) + " '" + step.name
+                        + "' " + recorded.difference(step.arguments, printer);
+        if (recorded.madeBy(caller)) {
+            throw tasks.halt(
+                    Halt.PARKED,
+                    difference + ". Make the code deterministic, for example by sorting what it iterates over");
+        }
+        listener.argumentsChanged(caller.name(), key, difference);
     }
 
     private static Stored.Outcome childFailure(RuntimeException failed) {

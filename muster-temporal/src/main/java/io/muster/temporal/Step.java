@@ -48,6 +48,11 @@ final class Step {
     boolean withdrawn;
 
     int attempts;
+    /** When the first attempt since the start or the latest resumption was requested. */
+    Instant begun = time;
+    /** The latest progress that a failed attempt has reported. */
+    @Nullable
+    Bytes checkpoint;
 
     /** The attempts before the latest resumption, which do not count against the retries. */
     int forgiven;

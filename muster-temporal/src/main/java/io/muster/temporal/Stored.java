@@ -8,11 +8,14 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.api.common.v1.Payloads;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The values that Temporal stores for Muster, each as one binary payload. The names of components are stored. */
@@ -23,6 +26,9 @@ final class Stored {
     /** The memo with the {@link Changes}. */
     static final String CHANGES = "muster.steps";
 
+    /** The memo with the {@link Told}. */
+    static final String TOLD = "muster.told";
+
     static final String SIGNAL = "muster.signal";
     static final String RESUME = "muster.resume";
 
@@ -32,10 +38,54 @@ final class Stored {
     private Stored() {}
 
     /** What stays the same during one run. {@code started} is 0 in the first run, whose own start time applies. */
-    record Origin(String runId, int generation, int version, Bytes inputHash, long started) {
+    record Origin(
+            String runId,
+            int generation,
+            int version,
+            Bytes inputHash,
+            long started,
+            @Added(level = 2) @Nullable Given storedGiven) {
+        Given given() {
+            return storedGiven == null ? Given.NONE : storedGiven;
+        }
+
         String stepKey(int slot) {
             return runId + (generation == 0 ? "" : "." + generation) + ":" + slot;
         }
+    }
+
+    /** What a start has asked for. The deadline is a time in milliseconds, or 0. */
+    record Given(
+            SortedMap<String, String> attributes,
+            SortedMap<String, String> context,
+            long deadline,
+            String firstSignalKey) {
+        static final Given NONE = new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "");
+
+        @Nullable
+        Given stored() {
+            return equals(NONE) ? null : this;
+        }
+    }
+
+    /** What the code has told its callers: its published values, and its latest answers. */
+    record Told(SortedMap<String, Bytes> published, List<Answered> answers) {
+        static final Told NONE = new Told(Collections.emptySortedMap(), List.of());
+
+        WorkflowEngine.@Nullable Answer answer(String request) {
+            return answers.stream()
+                    .filter(each -> each.request().equals(request))
+                    .map(Answered::answer)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    record Answered(String request, WorkflowEngine.Answer answer) {}
+
+    /** What an attempt takes over: the time since the first one began, its checkpoint, and the caller's context. */
+    record Inherited(long elapsedMillis, @Nullable Bytes checkpoint, SortedMap<String, String> context) {
+        static final Inherited NONE = new Inherited(0, null, Collections.emptySortedMap());
     }
 
     /** The argument of a run, with what the previous run passes on. A child repeats {@code recorded} at its end. */
@@ -46,9 +96,10 @@ final class Stored {
             List<String> signalKeys,
             boolean cancelRequested,
             @Added(level = 2) @Nullable RecordedArguments recorded,
-            @Added(level = 2) @Nullable List<Long> nonces) {
+            @Added(level = 2) @Nullable List<Long> nonces,
+            @Added(level = 2) @Nullable Told told) {
         Start(Origin origin, Bytes input, @Nullable RecordedArguments recorded) {
-            this(origin, input, List.of(), List.of(), false, recorded, null);
+            this(origin, input, List.of(), List.of(), false, recorded, null, null);
         }
     }
 
@@ -62,6 +113,7 @@ final class Stored {
     /**
      * The description of a run, which it updates before each wait and at its end. It has the result if the run has
      * completed after a cancellation, because the SDK then closes the run as cancelled and drops the result.
+     * {@code compensationsFrom} is the slot of the first compensation plus one, or 0.
      */
     record Progress(
             Origin origin,
@@ -73,9 +125,10 @@ final class Stored {
             int steps,
             long updated,
             @Added(level = 2) @Nullable Fault fault,
-            @Added(level = 2) @Nullable Bytes result) {
+            @Added(level = 2) @Nullable Bytes result,
+            @Added(level = 2) int compensationsFrom) {
         Progress(Origin origin) {
-            this(origin, WorkflowState.RUNNING, "", "", "", false, 0, 0, null, null);
+            this(origin, WorkflowState.RUNNING, "", "", "", false, 0, 0, null, null, 0);
         }
     }
 
@@ -89,24 +142,39 @@ final class Stored {
             int attempt,
             int used,
             Bytes arguments,
-            @Added(level = 2) @Nullable RecordedArguments recorded) {}
+            @Added(level = 2) @Nullable RecordedArguments recorded,
+            @Added(level = 2) @Nullable Inherited storedInherited) {
+        Inherited inherited() {
+            return storedInherited == null ? Inherited.NONE : storedInherited;
+        }
+
+        int slot() {
+            return slotOf(stepKey);
+        }
+    }
+
+    /** Returns the slot in the key of an activity or a child. */
+    static int slotOf(String stepKey) {
+        return Integer.parseInt(stepKey.substring(stepKey.lastIndexOf(':') + 1));
+    }
 
     /** How an attempt, a timer or a child has ended; {@code retryAfter} is -1 if no attempt follows. */
     record Outcome(
             Bytes value,
             @Nullable Fault fault,
             long retryAfter,
-            @Added(level = 2) @Nullable RecordedArguments recorded) {
+            @Added(level = 2) @Nullable RecordedArguments recorded,
+            @Added(level = 2) @Nullable Bytes checkpoint) {
         static Outcome of(Bytes value) {
-            return new Outcome(value, null, -1, null);
+            return new Outcome(value, null, -1, null, null);
         }
 
         static Outcome of(Fault fault) {
-            return new Outcome(Bytes.EMPTY, fault, -1, null);
+            return new Outcome(Bytes.EMPTY, fault, -1, null, null);
         }
 
         Outcome repeating(@Nullable RecordedArguments arguments) {
-            return new Outcome(value, fault, retryAfter, arguments);
+            return new Outcome(value, fault, retryAfter, arguments, checkpoint);
         }
     }
 

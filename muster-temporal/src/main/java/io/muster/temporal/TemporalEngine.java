@@ -3,51 +3,55 @@ package io.muster.temporal;
 import io.grpc.StatusRuntimeException;
 import io.muster.Host;
 import io.muster.IdempotencyConflictException;
+import io.muster.ServiceException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Pages;
-import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.Refusals;
+import io.muster.service.workflow.internal.ValueText;
+import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
-import io.temporal.api.common.v1.Memo;
-import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
 import io.temporal.api.history.v1.HistoryEvent;
-import io.temporal.api.taskqueue.v1.TaskQueue;
+import io.temporal.api.workflowservice.v1.DeleteWorkflowExecutionRequest;
 import io.temporal.api.workflowservice.v1.RequestCancelWorkflowExecutionRequest;
 import io.temporal.api.workflowservice.v1.SignalWorkflowExecutionRequest;
-import io.temporal.api.workflowservice.v1.StartWorkflowExecutionRequest;
 import io.temporal.api.workflowservice.v1.TerminateWorkflowExecutionRequest;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Temporal as callers see it. */
 final class TemporalEngine implements WorkflowEngine {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
+    private static final int STARTS_MAX = 10;
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
 
     private final Host host;
     private final Server server;
     private final Executions executions;
     private final Workers workers;
+    private final WorkflowCatalog catalog;
+    private final Starter starter;
 
-    TemporalEngine(Host host, Server server, Executions executions, Workers workers) {
+    TemporalEngine(Host host, Server server, Executions executions, Workers workers, WorkflowCatalog catalog) {
+        this.catalog = catalog;
+        this.starter = new Starter(host, server, executions);
         this.host = host;
         this.server = server;
         this.executions = executions;
@@ -67,34 +71,24 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     @Override
-    public String start(WorkflowType type, String key, Bytes input) {
-        String name = WorkflowIds.name(type.name(), key);
-        Bytes hash = Bytes.of(Payloads.sha256(input.array()));
-        var origin = new Stored.Origin(
-                UUID.randomUUID().toString(), 0, type.options().version(), hash, 0);
-        Memo.Builder memo = Memo.newBuilder();
-        Stored.memo(name, origin).forEach((field, value) -> memo.putFields(field, Stored.payload((byte[]) value)));
-        var request = StartWorkflowExecutionRequest.newBuilder()
-                .setNamespace(server.namespace())
-                .setRequestId(origin.runId())
-                .setWorkflowId(WorkflowIds.id(name))
-                .setWorkflowType(
-                        io.temporal.api.common.v1.WorkflowType.newBuilder().setName(type.name()))
-                .setTaskQueue(TaskQueue.newBuilder().setName(server.taskQueue()))
-                .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE)
-                .setInput(Stored.payloads(new Stored.Start(origin, input, null)))
-                .setMemo(memo)
-                .build();
-        if (executions.findUnderLongId(name).isEmpty()
-                && server.write(stub -> stub.startWorkflowExecution(request)).isPresent()) {
-            return origin.runId();
+    public Launched start(WorkflowType type, String key, Bytes input, Launch launch) {
+        Message signal = launch.signal();
+        for (int attempt = 1; ; attempt++) {
+            Launched launched = starter.start(type, key, input, launch);
+            String id = signal == null ? "" : signal.idempotencyKey();
+            if (signal == null || launched.created()) {
+                return launched;
+            }
+            try {
+                signal(type.name(), key, signal.name(), signal.value(), id.isEmpty() ? null : id);
+                return launched;
+            } catch (ServiceException e) {
+                // The execution has closed since the start found it, so the rule for a closed one applies.
+                if (e.reason() != ServiceException.Reason.CLOSED || attempt == STARTS_MAX) {
+                    throw e;
+                }
+            }
         }
-        return executions
-                .find(type.name(), key)
-                .map(Executions.Found::origin)
-                .filter(existing -> existing.inputHash().equals(hash))
-                .orElseThrow(() -> Refusals.conflict(type.name(), key))
-                .runId();
     }
 
     @Override
@@ -135,26 +129,112 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public List<HistoryEntry> history(String type, String key) {
-        Map<Integer, HistoryEntry> steps = new TreeMap<>();
-        for (HistoryEvent event : executions.events(require(type, key).run())) {
-            Memo memo = event.getWorkflowPropertiesModifiedEventAttributes().getUpsertedMemo();
-            if (memo.containsFields(Stored.CHANGES)) {
-                Stored.decode(Stored.Changes.class, memo.getFieldsOrThrow(Stored.CHANGES))
-                        .steps()
-                        .forEach(step -> steps.put(step.slot(), step));
-            }
+        return new HistoryDetails(executions.events(require(type, key).run()), new ValueText(catalog, List.of()))
+                .entries();
+    }
+
+    @Override
+    public WorkflowDetails details(String type, String key) {
+        Executions.Found found = require(type, key);
+        if (catalog.workflow(type) == null) {
+            // Temporal has no record of which fields are sensitive.
+            throw Refusals.unsupported("showing values on a node that lacks the workflow");
         }
-        return List.copyOf(steps.values());
+        return new HistoryDetails(executions.events(found.run()), new ValueText(catalog, List.of())).build(found);
+    }
+
+    @Override
+    public Published published(String type, String key, String name, @Nullable Bytes known, Duration limit)
+            throws InterruptedException {
+        Executions.Found found = poll(
+                type,
+                key,
+                limit,
+                now -> !Objects.equals(known, now.told().published().get(name)));
+        return new Published(found.told().published().get(name), found.state().closed());
+    }
+
+    @Override
+    public @Nullable Answer request(String type, String key, Message request, Duration limit)
+            throws InterruptedException {
+        String id = request.idempotencyKey();
+        if (require(type, key).told().answer(id) == null) {
+            signal(type, key, request.name(), request.value(), "\0" + id);
+        }
+        Executions.Found found = poll(type, key, limit, now -> now.told().answer(id) != null);
+        Answer answer = found.told().answer(id);
+        if (answer == null && found.state().closed()) {
+            throw Refusals.unanswered(type, key, request.name());
+        }
+        return answer;
+    }
+
+    /** Returns an execution once it meets a condition or is closed, or at the limit. */
+    private Executions.Found poll(String type, String key, Duration limit, Predicate<Executions.Found> condition)
+            throws InterruptedException {
+        long deadline = Waits.deadline(host, limit);
+        while (true) {
+            Executions.Found found = require(type, key);
+            Duration left = Waits.left(host, deadline);
+            if (found.state().closed() || condition.test(found) || !left.isPositive()) {
+                return found;
+            }
+            host.sleep(Waits.min(BETWEEN_POLLS, left));
+        }
+    }
+
+    @Override
+    public void retry(String type, String key, int slot) {
+        if (slot >= 0 || require(type, key).state() != WorkflowState.PARKED) {
+            throw Refusals.unsupported("a retry from a step");
+        }
+        resume(type, key);
+    }
+
+    private Executions.Found requireClosed(String type, String key, String verb) {
+        Executions.Found found = require(type, key);
+        if (!found.state().closed()) {
+            throw Refusals.unfit(type, key, "is open: cancel or terminate it before you " + verb + " it");
+        }
+        return found;
+    }
+
+    @Override
+    public void restart(String type, String key) {
+        Executions.Found found = requireClosed(type, key, "restart");
+        WorkflowType code = catalog.workflow(type);
+        starter.restart(
+                found, code == null ? found.origin().version() : code.options().version());
+    }
+
+    @Override
+    public void delete(String type, String key) {
+        var request = DeleteWorkflowExecutionRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setWorkflowExecution(requireClosed(type, key, "delete").run())
+                .build();
+        var unused = server.write(stub -> stub.deleteWorkflowExecution(request));
+    }
+
+    @Override
+    public WorkflowPage search(WorkflowSearch search) {
+        return new Searches(executions).page(search);
+    }
+
+    @Override
+    public List<WorkflowSearch.Count> counts() {
+        return new Searches(executions).counts();
     }
 
     @Override
     public void signal(String type, String key, String name, Bytes value, @Nullable String idempotencyKey) {
-        String hash = idempotencyKey == null
-                ? ""
-                : HexFormat.of().formatHex(Payloads.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        String hash = idempotencyKey == null ? "" : Starter.hash(idempotencyKey);
         long nonce = idempotencyKey == null ? UUID.randomUUID().getLeastSignificantBits() : 0;
         Stored.Signal signal = new Stored.Signal(name, value, hash, nonce);
         Executions.Found found = require(type, key);
+        if (!hash.isEmpty() && hash.equals(found.origin().given().firstSignalKey())) {
+            return;
+        }
         if (!found.state().closed() && send(request(found, Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
             return;
         }

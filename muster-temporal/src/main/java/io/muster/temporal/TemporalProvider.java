@@ -22,6 +22,6 @@ public final class TemporalProvider implements WorkflowEngineProvider {
         Executions executions = new Executions(server);
         Workers workers = new Workers(node, server, executions, catalog, sql);
         workers.start();
-        return new TemporalEngine(node.host(), server, executions, workers);
+        return new TemporalEngine(node.host(), server, executions, workers, catalog);
     }
 }

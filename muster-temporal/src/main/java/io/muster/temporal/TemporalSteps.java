@@ -12,8 +12,8 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
-import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.Steps;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.workflow.Workflow;
@@ -24,9 +24,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -48,6 +48,7 @@ final class TemporalSteps implements Steps {
     private final Cancellations cancellations;
     private final Requests requests;
     private final Run run;
+    private final Announcements announcements;
     private final List<Step> steps = new ArrayList<>();
     private final Map<Integer, Step> open = new TreeMap<>();
     private final Map<Integer, Step> changed = new TreeMap<>();
@@ -73,6 +74,7 @@ final class TemporalSteps implements Steps {
         this.start = start;
         this.mailbox = mailbox;
         this.site = site;
+        this.announcements = new Announcements(start.told());
         this.cancellations =
                 new Cancellations(() -> start.cancelRequested() || cancelRequest.getAsBoolean(), mailbox, tasks);
         Stored.Origin origin = start.origin();
@@ -221,6 +223,8 @@ final class TemporalSteps implements Steps {
         String reason = Objects.requireNonNullElse(mismatch, "earlier code expected another type");
         step.fault = new Fault("set aside", reason);
         move(step, Outcome.FAILED, Bytes.EMPTY);
+        Optional.ofNullable(Payloads.Signal.of(signal).request())
+                .ifPresent(id -> answer(id, new WorkflowEngine.Answer(Bytes.EMPTY, reason)));
         report(monitor -> monitor.signalSetAside(type.name(), run.key(), step.name, reason));
     }
 
@@ -287,7 +291,7 @@ final class TemporalSteps implements Steps {
             advance(step);
             if (!step.done()) {
                 boolean busy = open.values().stream().anyMatch(each -> each.attempting);
-                publish(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step), failure(), null);
+                updateMemo(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step), failure(), null);
                 awaitNews(step);
             }
         }
@@ -363,9 +367,10 @@ final class TemporalSteps implements Steps {
             requests.attempt(step);
             return;
         }
-        compare(step, answer.recorded());
+        requests.compare(step, answer.recorded(), site.listener());
         Fault fault = answer.fault();
         step.fault = fault;
+        step.checkpoint = answer.checkpoint() != null ? answer.checkpoint() : step.checkpoint;
         if (step.attempting) {
             step.attempting = false;
             step.attempts++;
@@ -389,25 +394,8 @@ final class TemporalSteps implements Steps {
         }
     }
 
-    /** Parks the run if the code that made a call now makes it with other arguments. */
-    private void compare(Step step, @Nullable RecordedArguments recorded) {
-        Function<Bytes, String> printer = step.printer;
-        if (recorded == null || printer == null || recorded.matches(step.arguments)) {
-            return;
-        }
-        String difference =
-                "step " + step.slot + " was recorded as " + step.kind.name().toLowerCase(Locale.ROOT) + " '" + step.name
-                        + "' " + recorded.difference(step.arguments, printer);
-        if (recorded.madeBy(type)) {
-            throw tasks.halt(
-                    Halt.PARKED,
-                    difference + ". Make the code deterministic, for example by sorting what it iterates over");
-        }
-        site.listener().argumentsChanged(type.name(), run.key(), difference);
-    }
-
     /** It is called whether or not anything has changed, so that a new status text is no change of the history. */
-    private void publish(WorkflowState state, String waitingFor, String failure, Ending.@Nullable Closed end) {
+    private void updateMemo(WorkflowState state, String waitingFor, String failure, Ending.@Nullable Closed end) {
         var progress = new Stored.Progress(
                 start.origin(),
                 state,
@@ -418,17 +406,20 @@ final class TemporalSteps implements Steps {
                 steps.size(),
                 Workflow.currentTimeMillis(),
                 end == null ? null : end.fault(),
-                end != null && cancellations.requested() ? end.result() : null);
+                end != null && cancellations.requested() ? end.result() : null,
+                shieldedAt + 1);
         List<HistoryEntry> entries = changed.values().stream().map(Step::entry).toList();
         changed.clear();
-        Workflow.upsertMemo(Map.of(
+        Map<String, Object> memo = new TreeMap<>(Map.of(
                 Stored.PROGRESS, Stored.encode(progress), Stored.CHANGES, Stored.encode(new Stored.Changes(entries))));
+        announcements.addChangesTo(memo);
+        Workflow.upsertMemo(memo);
     }
 
     /** Waits until a failed compensation may be tried again. The code must then run from the top. */
     void awaitResumption(Ending.Parked parked) {
         int before = mailbox.resumptions();
-        publish(WorkflowState.PARKED, "", Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), null);
+        updateMemo(WorkflowState.PARKED, "", Names.shown(parked.reason(), 2 * Fault.TEXT_MAX), null);
         tasks.block(() -> mailbox.resumptions() > before);
         Step step = steps.get(parked.retry());
         step.forgiven = step.attempts;
@@ -441,14 +432,14 @@ final class TemporalSteps implements Steps {
         shieldedAt = -1;
     }
 
-    /** Publishes the end. Temporal cancels the open children. */
+    /** Records the end. Temporal cancels the open children. */
     void close(Ending.Closed end) {
         for (Step step : open.values()) {
             step.outcome = Outcome.CANCELLED;
             changed.put(step.slot, step);
         }
         List<String> unread = mailbox.names();
-        publish(end.state(), WorkflowMonitor.describeUnread(unread), end.failure(), end);
+        updateMemo(end.state(), WorkflowMonitor.describeUnread(unread), end.failure(), end);
         if (!unread.isEmpty()) {
             report(monitor -> monitor.signalsUnread(type.name(), run.key(), unread));
         }
@@ -466,6 +457,32 @@ final class TemporalSteps implements Steps {
     public void status(String text) {
         check();
         status = text;
+    }
+
+    @Override
+    public Map<String, String> context() {
+        return start.origin().given().context();
+    }
+
+    @Override
+    public boolean replaying() {
+        return WorkflowUnsafe.isReplaying() || next < steps.size();
+    }
+
+    @Override
+    public void publish(String name, Bytes value) {
+        check();
+        announcements.publish(name, value);
+    }
+
+    @Override
+    public void answer(String request, WorkflowEngine.Answer answer) {
+        check();
+        announcements.answer(request, answer);
+    }
+
+    Stored.@Nullable Told told() {
+        return announcements.all();
     }
 
     @Override

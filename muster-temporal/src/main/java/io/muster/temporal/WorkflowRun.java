@@ -17,8 +17,14 @@ import io.temporal.workflow.Promise;
 import io.temporal.workflow.Workflow;
 import io.temporal.workflow.unsafe.WorkflowUnsafe;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of any workflow on Temporal. It finds the code by name, and turns its {@link Ending} into Temporal's. */
@@ -63,7 +69,9 @@ final class WorkflowRun implements DynamicWorkflow {
         Mailbox mailbox = new Mailbox(start);
         Workflow.registerListener(mailbox);
         Promise<String> cancellation = CancellationScope.current().getCancellationRequest();
-        TemporalSteps steps = new TemporalSteps(type, start, mailbox, cancellation::isCompleted, site);
+        BooleanSupplier late = deadline(start.origin());
+        TemporalSteps steps =
+                new TemporalSteps(type, start, mailbox, () -> cancellation.isCompleted() || late.getAsBoolean(), site);
         AtomicReference<@Nullable Ending> ending = new AtomicReference<>();
         // The steps deliver the cancellation themselves, at the same places as the built-in engine.
         Workflow.newDetachedCancellationScope(() -> ending.set(run(type, start.input(), steps)))
@@ -73,6 +81,18 @@ final class WorkflowRun implements DynamicWorkflow {
             case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox);
             case Ending.Parked parked -> throw new Halt(Halt.PARKED, parked.reason());
         };
+    }
+
+    /** Starts the timer of the deadline, unless an earlier run has had its cancellation. */
+    private static BooleanSupplier deadline(Stored.Origin origin) {
+        long left = origin.given().deadline() - Workflow.currentTimeMillis();
+        if (origin.given().deadline() == 0 || (left <= 0 && origin.generation() > 0)) {
+            return () -> false;
+        }
+        List<Promise<Void>> timer = new ArrayList<>();
+        Workflow.newDetachedCancellationScope(() -> timer.add(Workflow.newTimer(Duration.ofMillis(Math.max(1, left)))))
+                .run();
+        return timer.getFirst()::isCompleted;
     }
 
     /** A failed compensation is a recorded fact, so its run waits for a resumption instead of failing its task. */
@@ -111,19 +131,25 @@ final class WorkflowRun implements DynamicWorkflow {
             WorkflowType type, Stored.Origin origin, Bytes input, TemporalSteps steps, Mailbox mailbox) {
         long started = origin.started() == 0 ? steps.run().started().toEpochMilli() : origin.started();
         var next = new Stored.Origin(
-                origin.runId(), origin.generation() + 1, type.options().version(), origin.inputHash(), started);
-        byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending()));
+                origin.runId(),
+                origin.generation() + 1,
+                type.options().version(),
+                origin.inputHash(),
+                started,
+                origin.storedGiven());
+        Stored.Told told = steps.told();
+        byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending(), told));
+        Map<String, Object> memo = new TreeMap<>(Stored.memo(name(), next));
+        if (told != null) {
+            memo.put(Stored.TOLD, Stored.encode(told));
+        }
         if (start.length > START_BYTES_MAX) {
             throw new Halt(
                     Halt.PARKED,
                     "the input and the unread signals have " + start.length + " bytes, and Temporal passes on "
                             + START_BYTES_MAX + "; receive the signals before continueAsNew");
         }
-        Workflow.continueAsNew(
-                ContinueAsNewOptions.newBuilder()
-                        .setMemo(Stored.memo(name(), next))
-                        .build(),
-                new Object[] {start});
+        Workflow.continueAsNew(ContinueAsNewOptions.newBuilder().setMemo(memo).build(), new Object[] {start});
         throw new IllegalStateException("continueAsNew has returned");
     }
 }
