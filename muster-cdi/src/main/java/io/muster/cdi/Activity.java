@@ -36,6 +36,22 @@ public @interface Activity {
     @Nonbinding
     String delay() default "1s";
 
+    /** {@return the delay at which an exponential back-off stops growing} */
+    @Nonbinding
+    String maxDelay() default "60s";
+
+    /** {@return the largest fraction, from 0 to 1, by which each delay is shortened at random} */
+    @Nonbinding
+    double jitter() default 0;
+
+    /** {@return the exceptions that end the retries, also as a subclass or as a cause} */
+    @Nonbinding
+    Class<? extends Throwable>[] noRetryOn() default {};
+
+    /** {@return the limit of all attempts and delays together; by default there is none} */
+    @Nonbinding
+    String totalTimeout() default "";
+
     /** {@return the time after which an attempt is interrupted and fails} */
     @Nonbinding
     String timeout() default "5m";

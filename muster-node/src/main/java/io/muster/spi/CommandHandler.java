@@ -89,6 +89,17 @@ public interface CommandHandler {
     default void backupPending(boolean pending) {}
 
     /**
+     * Returns the part of a command that a repetition under its idempotency key must have too. A command may carry
+     * more, such as a trace id. This runs during apply, so it must give the same bytes on every replica.
+     *
+     * @param command the encoded command
+     * @return the bytes to compare; by default the whole command
+     */
+    default byte[] identity(byte[] command) {
+        return command;
+    }
+
+    /**
      * Validates submitted bytes before they enter the log. Called concurrently on the callers' threads.
      *
      * @param command the encoded command

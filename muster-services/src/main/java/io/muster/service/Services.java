@@ -1,5 +1,6 @@
 package io.muster.service;
 
+import java.util.concurrent.Callable;
 import io.muster.Backup;
 import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
@@ -101,7 +102,7 @@ public final class Services implements AutoCloseable {
             case TOPICS ->
                 new TopicModule(
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
-            case ENTITIES -> new EntityModule(shardModule(), sql);
+            case ENTITIES -> new EntityModule(shardModule(), sql, contexts);
             case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts);
         };
     }
@@ -304,6 +305,28 @@ public final class Services implements AutoCloseable {
      */
     public void addContextCarrier(ContextCarrier carrier) {
         contexts.add(Objects.requireNonNull(carrier, "carrier"));
+    }
+
+    /**
+     * Sets the scope in which context carriers restore their values. A container calls this to open its request scope.
+     *
+     * @param scope runs a piece of code inside the scope, and returns its result
+     */
+    public void useContextScope(ContextScope scope) {
+        contexts.useScope(scope::run);
+    }
+
+    /** A scope of the application's container. */
+    public interface ContextScope {
+        /**
+         * Runs code inside the scope, which it opens unless it is open.
+         *
+         * @param <R> the type of the result
+         * @param code the code
+         * @return its result
+         * @throws Exception what the code has thrown
+         */
+        <R extends @Nullable Object> R run(Callable<R> code) throws Exception;
     }
 
     private <M extends ServiceModule> M module(Service service, Class<M> type) {

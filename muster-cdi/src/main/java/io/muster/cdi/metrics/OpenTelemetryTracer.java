@@ -1,5 +1,7 @@
 package io.muster.cdi.metrics;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.muster.spi.Tracer;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
@@ -17,12 +19,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exports spans to OpenTelemetry. The trace id is a hash of the trace's key.
+ * Exports spans to OpenTelemetry. Without a trace parent, the trace id is a hash of the trace's key.
  *
  * <p>The API accepts a given trace id only from a parent. All spans of a trace are therefore children of one sampled
  * remote parent, which no node exports.
  */
 final class OpenTelemetryTracer implements Tracer {
+    private static final Pattern TRACE_PARENT = Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})");
+
     private final io.opentelemetry.api.trace.Tracer tracer;
 
     OpenTelemetryTracer(OpenTelemetry library) {
@@ -45,6 +49,27 @@ final class OpenTelemetryTracer implements Tracer {
             current.addEvent(name, Attributes.of(AttributeKey.stringKey("muster.trace_id"), id));
         }
         return new Started(builder.startSpan());
+    }
+
+    @Override
+    public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
+        Matcher parts = TRACE_PARENT.matcher(parent == null ? "" : parent);
+        if (!parts.matches()) {
+            return start(trace, name, attributes);
+        }
+        SpanContext remote = SpanContext.createFromRemoteParent(
+                parts.group(1), parts.group(2), TraceFlags.fromHex(parts.group(3), 0), TraceState.getDefault());
+        SpanBuilder builder = tracer.spanBuilder(name).setParent(Context.root().with(io.opentelemetry.api.trace.Span.wrap(remote)));
+        attributes.forEach(builder::setAttribute);
+        return new Started(builder.startSpan());
+    }
+
+    @Override
+    public @Nullable String traceParent() {
+        SpanContext current = io.opentelemetry.api.trace.Span.current().getSpanContext();
+        return current.isValid()
+                ? "00-" + current.getTraceId() + "-" + current.getSpanId() + "-" + current.getTraceFlags().asHex()
+                : null;
     }
 
     private record Started(io.opentelemetry.api.trace.Span span) implements Span {

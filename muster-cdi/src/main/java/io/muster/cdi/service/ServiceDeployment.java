@@ -39,6 +39,7 @@ public final class ServiceDeployment {
     private static List<ServiceBinding> newBindings() {
         List<ServiceBinding> bindings = new ArrayList<>();
         bindings.add(new SqlBinding());
+        bindings.add(new ContextBinding());
         bindings.add(new CollectionBinding());
         bindings.add(new TopicBinding());
         bindings.add(new EntityBinding());

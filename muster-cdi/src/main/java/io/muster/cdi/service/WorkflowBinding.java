@@ -169,7 +169,12 @@ final class WorkflowBinding implements ServiceBinding {
                     annotation.backoff(),
                     duration("delay", annotation.delay(), inspection),
                     duration("timeout", annotation.timeout(), inspection),
-                    annotation.sql());
+                    annotation.sql(),
+                    new ActivityOptions.Limits(
+                            duration("maxDelay", annotation.maxDelay(), inspection),
+                            annotation.jitter(),
+                            List.of(annotation.noRetryOn()),
+                            annotation.totalTimeout().isEmpty() ? Duration.ZERO : duration("totalTimeout", annotation.totalTimeout(), inspection)));
             trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {

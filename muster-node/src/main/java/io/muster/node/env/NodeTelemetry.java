@@ -1,5 +1,6 @@
 package io.muster.node.env;
 
+import java.util.Optional;
 import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
@@ -41,6 +42,7 @@ public final class NodeTelemetry implements Telemetry {
     private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final Tracer tracer = new GuardedTracer();
     private final String node;
     private final long sampleEvery;
     private volatile Tracer spans = Tracer.NONE;
@@ -128,8 +130,7 @@ public final class NodeTelemetry implements Telemetry {
 
     @Override
     public Tracer tracer() {
-        return (trace, name, attributes) ->
-                new GuardedSpan(guarded(() -> spans.start(trace, name, attributes), Tracer.Span.NONE));
+        return tracer;
     }
 
     /** Returns whether any write is traced, so that hot paths can skip decoding an id. */
@@ -180,6 +181,24 @@ public final class NodeTelemetry implements Telemetry {
     private void warn(Throwable failure) {
         Level level = warned.compareAndSet(false, true) ? Level.WARNING : Level.DEBUG;
         LOG.log(level, "a gauge or telemetry exporter has failed; further failures are logged at DEBUG", failure);
+    }
+
+    /** Keeps the failures of an exporter from the users of its tracer. */
+    private final class GuardedTracer implements Tracer {
+        @Override
+        public Span start(String trace, String name, Map<String, String> attributes) {
+            return new GuardedSpan(guarded(() -> spans.start(trace, name, attributes), Span.NONE));
+        }
+
+        @Override
+        public Span start(@Nullable String parent, String trace, String name, Map<String, String> attributes) {
+            return new GuardedSpan(guarded(() -> spans.start(parent, trace, name, attributes), Span.NONE));
+        }
+
+        @Override
+        public @Nullable String traceParent() {
+            return guarded(() -> Optional.ofNullable(spans.traceParent()), Optional.<String>empty()).orElse(null);
+        }
     }
 
     /** Keeps the failures of an exporter's span from its user. */

@@ -1,5 +1,7 @@
 package io.muster.service.internal;
 
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import io.muster.spi.ContextCarrier;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -20,6 +22,17 @@ public final class CallContexts {
     private static final int CHARACTERS_MAX = 2048;
 
     private final List<ContextCarrier> carriers = new CopyOnWriteArrayList<>();
+
+    private volatile @Nullable Scope scope;
+
+    /** A scope of the application's container. */
+    public interface Scope {
+        /** Runs code inside the scope, which it opens unless it is open. */
+        <R extends @Nullable Object> R run(Callable<R> code) throws Exception;
+    }
+
+    /** The values that travel with one call, in the form that commands have. */
+    public record Values(SortedMap<String, String> byName) {}
 
     /** Finds the carriers on the class path. */
     public CallContexts() {
@@ -57,21 +70,27 @@ public final class CallContexts {
         return values;
     }
 
-    /** Sets values on the calling thread, and returns the action that removes them. It throws what a carrier throws. */
-    public Runnable restore(Map<String, String> values) {
+    /** Sets the container's scope that carriers may need, such as a request context. */
+    public void useScope(Scope next) {
+        scope = next;
+    }
+
+    /** Runs code with values set on the calling thread. It throws what the code or a carrier throws. */
+    public <R extends @Nullable Object> R run(Map<String, String> values, Callable<R> code) throws Exception {
         if (carriers.isEmpty()) {
-            return () -> {};
+            return code.call();
         }
+        Scope outer = scope;
+        return outer == null ? restored(values, code) : outer.<R>run(() -> restored(values, code));
+    }
+
+    private <R extends @Nullable Object> R restored(Map<String, String> values, Callable<R> code) throws Exception {
         ArrayDeque<Runnable> undo = new ArrayDeque<>();
-        boolean restored = false;
         try {
             carriers.forEach(carrier -> undo.push(carrier.restore(Collections.unmodifiableMap(values))));
-            restored = true;
-            return () -> undo.forEach(CallContexts::runQuietly);
+            return code.call();
         } finally {
-            if (!restored) {
-                undo.forEach(CallContexts::runQuietly);
-            }
+            undo.forEach(CallContexts::runQuietly);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import org.jspecify.annotations.Nullable;
 import io.muster.ApplyContext;
 
 /**
@@ -14,6 +15,11 @@ public interface ServiceLogic<C, R> {
 
     /** Applies a command. A refusal is a reply: an exception halts the replica. */
     R apply(C command, ApplyContext context);
+
+    /** Returns a command without what may differ between its repetitions, or null if it has nothing of that kind. */
+    default @Nullable C withoutContext(C command) {
+        return null;
+    }
 
     /** Returns the newest level of commands that this build applies. A release that adds commands raises it by one. */
     default int level() {

@@ -105,6 +105,17 @@ public final class ServiceState<C, R> implements CommandHandler {
     }
 
     @Override
+    public byte[] identity(byte[] command) {
+        try {
+            C plain = logic.withoutContext(decode(command));
+            return plain == null ? command : encode(plain);
+        } catch (MalformedValueException | CommandRejectedException e) {
+            // Apply decides what becomes of these bytes.
+            return command;
+        }
+    }
+
+    @Override
     public @Nullable String fault(byte[] command) {
         try {
             decode(command);

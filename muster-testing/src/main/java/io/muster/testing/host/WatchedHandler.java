@@ -117,6 +117,11 @@ final class WatchedHandler implements CommandHandler {
     }
 
     @Override
+    public byte[] identity(byte[] command) {
+        return replica.identity(command);
+    }
+
+    @Override
     public @Nullable String fault(byte[] command) {
         return replica.fault(command);
     }

@@ -91,7 +91,7 @@ final class Delivery implements Activation.Job {
             throw new InterruptedException();
         }
         lastTurn =
-                new Turn(worker, entity, message, message.id(), message.call().callers());
+                new Turn(worker, entity, message, message.id(), message.call());
         return lastTurn;
     }
 

@@ -91,7 +91,7 @@ final class DirectCalls {
                         id,
                         response,
                         () -> request.tell() || Waits.left(host(), deadline).isPositive()
-                                ? run(entity, method, id, call.callers(), () -> begin(entity, method, request))
+                                ? run(entity, method, id, call, () -> begin(entity, method, request))
                                 : new DirectResponse.Refused("it is busy"));
             }
         });
@@ -135,8 +135,8 @@ final class DirectCalls {
     }
 
     private DirectResponse run(
-            Activation entity, RpcMethod method, String id, List<Address> callers, Callable<DirectResponse> code) {
-        Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, id, callers).attempt(code);
+            Activation entity, RpcMethod method, String id, InboxCommand.@Nullable Call call, Callable<DirectResponse> code) {
+        Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, id, call).attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
         if (failure == null) {
@@ -201,7 +201,7 @@ final class DirectCalls {
                 }
                 return stream == null || request.close()
                         ? MOVED
-                        : run(stream.entity(), stream.method(), id, List.of(), () -> page(request.stream(), stream));
+                        : run(stream.entity(), stream.method(), id, null, () -> page(request.stream(), stream));
             });
         });
     }

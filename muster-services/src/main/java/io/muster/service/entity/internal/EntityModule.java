@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.MusterNode;
@@ -25,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class EntityModule implements ServiceModule {
     private final ShardModule shards;
     private final SqlSteps sql;
+    private final CallContexts contexts;
     private final Map<ShardId, EntityWorker> workers = new ConcurrentHashMap<>();
     private volatile @Nullable EntityService service;
 
     /** Creates the module. The shards must declare {@link Inboxes#PART}, and start first. */
-    public EntityModule(ShardModule shards, SqlSteps sql) {
+    public EntityModule(ShardModule shards, SqlSteps sql, CallContexts contexts) {
+        this.contexts = contexts;
         this.shards = shards;
         this.sql = sql;
     }
@@ -46,7 +49,7 @@ public final class EntityModule implements ServiceModule {
         client.serve(InboxQueries.ENDING);
         client.serve(InboxQueries.RELIEF);
         client.serve(InboxQueries.LARGEST_STATES);
-        EntityRegistry registry = new EntityRegistry();
+        EntityRegistry registry = new EntityRegistry(contexts);
         service = new EntityService(client, registry);
         shards.lead(Inboxes.PART, leader -> {
             EntityWorker worker = new EntityWorker(leader, registry, sql);

@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.DeploymentRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
@@ -18,6 +19,15 @@ final class EntityRegistry {
     private final Map<Class<?>, TypeCodec<Object>> stateCodecs = new ConcurrentHashMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private final Codecs codecs = new Codecs();
+    private final CallContexts contexts;
+
+    EntityRegistry(CallContexts contexts) {
+        this.contexts = contexts;
+    }
+
+    CallContexts contexts() {
+        return contexts;
+    }
 
     synchronized void register(EntityType<?> type) {
         List<String> problems = new ArrayList<>();

@@ -1,5 +1,8 @@
 package io.muster.service.entity.internal;
 
+import io.muster.service.internal.CallContexts;
+import java.util.SortedMap;
+import io.muster.service.internal.WorkflowThread;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.entity.ClusterEntities;
@@ -54,6 +57,13 @@ final class EntityService implements ClusterEntities {
 
     ShardId locate(EntityModel model, String id) {
         return shards.layout().locate(model.type().shardGroup(), model.type().name(), id);
+    }
+
+    /** Returns the context of the calling thread, or null if it has none or the shard cannot carry one yet. */
+    CallContexts.@Nullable Values context(ShardId shard) {
+        WorkflowThread.forbid("an entity");
+        SortedMap<String, String> values = registry.contexts().capture(shards.node().telemetry().tracer());
+        return values.isEmpty() || !shards.awaitLevel2(shard) ? null : new CallContexts.Values(values);
     }
 
     void checkOffers(EntityModel model, Class<?> api) {

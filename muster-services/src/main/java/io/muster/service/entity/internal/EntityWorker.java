@@ -286,7 +286,7 @@ final class EntityWorker implements PartWorker {
                 () -> {
                     boolean gone = false;
                     try {
-                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, "", List.of()).attempt(entity::mayGo);
+                        Turn.Ending<Boolean> asked = new Turn(this, entity, null, "", null).attempt(entity::mayGo);
                         if (asked.failure() != null) {
                             Driver.LOG.log(
                                     Level.WARNING,

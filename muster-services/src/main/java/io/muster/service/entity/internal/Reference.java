@@ -1,5 +1,6 @@
 package io.muster.service.entity.internal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.entity.EntityRef;
@@ -136,8 +137,9 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
         ShardId shard = service.locate(model, address.id());
+        CallContexts.Values context = service.context(shard);
         if (!method.rpc().persisted()) {
-            InboxCommand.Call call = new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0);
+            InboxCommand.Call call = new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);
             return service.direct().call(shard, call, method, tell, options.timeout());
         }
         String key =
@@ -149,7 +151,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                         method.name(),
                         recorded.arguments(),
                         callers,
-                        tell ? 0 : key == null ? Replies.BRIEFLY : Replies.FOR_KEY_WINDOW),
+                        tell ? 0 : key == null ? Replies.BRIEFLY : Replies.FOR_KEY_WINDOW,
+context),
                 options.delay(),
                 options.notBefore());
         if (tell && key == null && turn != null && turn.message() != null) {

@@ -75,9 +75,9 @@ final class StoredClient {
         WriteOptions options = WriteOptions.of(timeout)
                 .withIdempotencyKey(key == null ? null : scoped(enqueue.call().to(), key + suffix));
         IdempotencyConflictException conflict = null;
-        for (InboxCommand.Enqueue form : forms(shard, enqueue)) {
+        for (InboxCommand.Enqueue form : forms(shard, enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
             try {
-                return shards.call(shard, form, options);
+                return shards.call(shard, form, enqueue.call().context(), options);
             } catch (IdempotencyConflictException e) {
                 conflict = e;
             }
@@ -98,11 +98,7 @@ final class StoredClient {
         if (call.keepReply() != Replies.FOR_KEY_WINDOW || keep == Replies.FOR_KEY_WINDOW) {
             return List.of(enqueue);
         }
-        InboxCommand.Enqueue withWindow = new InboxCommand.Enqueue(
-                enqueue.id(),
-                new InboxCommand.Call(call.to(), call.method(), call.arguments(), call.callers(), keep),
-                enqueue.delay(),
-                enqueue.notBefore());
+        InboxCommand.Enqueue withWindow = enqueue.with(call.with(keep, null));
         return shards.level(shard) >= 2 ? List.of(enqueue, withWindow) : List.of(withWindow, enqueue);
     }
 

@@ -1,5 +1,7 @@
 package io.muster.service.entity.internal;
 
+import io.muster.service.internal.CallContexts;
+import io.muster.spi.Tracer;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
@@ -30,7 +32,8 @@ final class Turn {
     private final Activation entity;
     private final Inboxes.@Nullable Message message;
     private final String serving;
-    private final List<Address> callers;
+    /** The call that this turn serves; null for an eviction and for a further page of a stream. */
+    private final InboxCommand.@Nullable Call call;
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private final List<String> nested = new ArrayList<>();
@@ -48,12 +51,12 @@ final class Turn {
             Activation entity,
             Inboxes.@Nullable Message message,
             String serving,
-            List<Address> callers) {
+            InboxCommand.@Nullable Call call) {
         this.worker = worker;
         this.entity = entity;
         this.message = message;
         this.serving = serving;
-        this.callers = callers;
+        this.call = call;
     }
 
     static @Nullable Turn current() {
@@ -62,14 +65,33 @@ final class Turn {
 
     /** Runs user code as this turn, and throws what it throws. */
     <R> R run(Callable<R> code) throws Exception {
+        Map<String, String> context = call == null ? Map.of() : call.values();
+        Tracer.Span span = span(context.get(CallContexts.TRACE_PARENT));
+        Runnable deactivate = span.activate();
+        String error = null;
         CURRENT.set(this);
         try {
-            return entity.type().container().run(code);
+            return entity.type().container().run(() -> worker.registry().contexts().run(context, code));
+        } catch (Exception e) {
+            // The message may quote a sensitive argument.
+            error = e.getClass().getName();
+            throw e;
         } finally {
+            deactivate.run();
+            span.end(error);
             CURRENT.remove();
             // User code may leave the flag set; the leader knows whether the interrupt was Muster's.
             Thread.interrupted();
         }
+    }
+
+    /** Only a call from a traced caller gets a span. */
+    private Tracer.Span span(@Nullable String parent) {
+        if (parent == null || call == null) {
+            return Tracer.Span.NONE;
+        }
+        Map<String, String> attributes = Map.of("muster.entity.type", address().type(), "muster.entity.id", address().id(), "muster.entity.method", call.method());
+        return worker.leader().node().telemetry().tracer().start(parent, "entity/" + parent, "muster.entity", attributes);
     }
 
     <R> Ending<R> attempt(Callable<R> code) {
@@ -98,7 +120,7 @@ final class Turn {
 
     /** Returns the entities that wait while this one calls another. */
     List<Address> chain() {
-        return Stream.concat(callers.stream(), Stream.of(address())).toList();
+        return Stream.concat(call == null ? Stream.empty() : call.callers().stream(), Stream.of(address())).toList();
     }
 
     String newId() {

@@ -1,5 +1,7 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.service.internal.CallContexts;
+import org.jspecify.annotations.Nullable;
 import io.muster.ApplyContext;
 
 /**
@@ -25,6 +27,9 @@ public interface PartContext<C> {
 
     /** Returns the {@code muster.idempotency.window} of the shard's latest leader, in milliseconds. */
     long keyWindow();
+
+    /** Returns the context that came beside a caller's command, or null. It is no part of the command's identity. */
+    CallContexts.@Nullable Values callerContext();
 
     /** Returns the shard of a key in this shard's own shard group. */
     ShardId locate(String type, String key);

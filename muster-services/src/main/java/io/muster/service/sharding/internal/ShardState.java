@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.service.internal.CallContexts;
 import io.muster.ApplyContext;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
@@ -77,11 +78,17 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     public int level(ShardCommand command) {
         return switch (command) {
             case ShardCommand.Upgrade upgrade -> LEVEL;
+            case ShardCommand.Run run when run.context() != null -> 2;
             case ShardCommand.RelayPiece piece -> 2;
             case ShardCommand.SetKeyWindow window -> 2;
             case ShardCommand.Relay relay when relay.afterGap() -> 2;
             default -> 1;
         };
+    }
+
+    @Override
+    public @Nullable ShardCommand withoutContext(ShardCommand command) {
+        return command instanceof ShardCommand.Run run && run.context() != null ? new ShardCommand.Run(run.part(), run.token(), run.body()) : null;
     }
 
     /** Returns the level at which entries are applied now. */
@@ -98,7 +105,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.Run run ->
                         run.token() != 0 && run.token() != token.value()
                                 ? new ShardReply.Stale()
-                                : new ShardReply.Answered(run(run.part(), run.body(), entry));
+                                : new ShardReply.Answered(mounted(run.part()).apply(run.body(), run.context(), entry));
                     case ShardCommand.Begin begin -> begin(begin, entry);
                     case ShardCommand.Upgrade upgrade ->
                         done(() -> upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level())));
@@ -147,7 +154,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     private Bytes run(String part, Bytes body, ApplyContext entry) {
-        return mounted(part).apply(body, entry);
+        return mounted(part).apply(body, null, entry);
     }
 
     private Mounted<?, ?, ?> mounted(String part) {
@@ -235,6 +242,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         private final PartTables declared;
         private final P logic;
         private @Nullable ApplyContext entry;
+        private CallContexts.@Nullable Values callerContext;
 
         Mounted(ShardPart<P, C, R> part) {
             this.part = part;
@@ -242,7 +250,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             this.logic = part.logic().apply(declared);
         }
 
-        Bytes apply(Bytes body, ApplyContext current) {
+        Bytes apply(Bytes body, CallContexts.@Nullable Values values, ApplyContext current) {
+            callerContext = values;
             entry = current;
             C command = Objects.requireNonNull(part.commands().decode(body.array()));
             return Bytes.of(part.replies().encode(logic.apply(command, this)));
@@ -256,6 +265,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         void recovered(ApplyContext current) {
             entry = current;
             logic.recovered(numberFloor(), this);
+        }
+
+        @Override
+        public CallContexts.@Nullable Values callerContext() {
+            return callerContext;
         }
 
         @Override

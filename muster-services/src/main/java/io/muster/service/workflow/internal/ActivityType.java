@@ -148,13 +148,13 @@ public final class ActivityType {
     /** Runs one attempt on this thread, and returns the encoded result. */
     public Bytes attempt(Bytes encoded, Attempt context) throws Exception {
         Object value;
-        Runnable removeContext = context.environment().restoreContext();
         CurrentActivity.set(context);
         try {
-            value = InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array())));
+            Attempt.Environment environment = context.environment();
+            value = environment.catalog().contexts().<@Nullable Object>run(environment.context(),
+                    () -> InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array()))));
         } finally {
             CurrentActivity.set(null);
-            removeContext.run();
         }
         try {
             return Payloads.encode("the result of " + name, () -> result.encode(value));

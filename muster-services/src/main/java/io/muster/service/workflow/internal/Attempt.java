@@ -33,11 +33,7 @@ public record Attempt(
      * @param context the values of the context carriers
      * @param checkpoints the storage of the step's progress
      */
-    public record Environment(WorkflowCatalog catalog, Map<String, String> context, Checkpoints checkpoints) {
-        Runnable restoreContext() {
-            return catalog.contexts().restore(context);
-        }
-    }
+    public record Environment(WorkflowCatalog catalog, Map<String, String> context, Checkpoints checkpoints) {}
 
     /** The progress of one step. Implementations are thread-safe. */
     public interface Checkpoints {

@@ -107,14 +107,9 @@ public final class WorkflowType {
     /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */
     public Ending run(Steps steps, Bytes encodedInput) {
         try {
-            Runnable removeContext = catalog.contexts().restore(steps.context());
-            try {
-                return instances
-                        .with(code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput))
-                        .masking(input.secrets(encodedInput.array()));
-            } finally {
-                removeContext.run();
-            }
+            Ending ending = catalog.contexts().run(steps.context(), () -> instances
+                    .with(code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput)));
+            return ending.masking(input.secrets(encodedInput.array()));
         } catch (Exception e) {
             return new Ending.Parked(
                     "the workflow's instance failed: " + Fault.of(e).text(), e, -1);

@@ -1,5 +1,7 @@
 package io.muster.service.entity.internal.inbox;
 
+import io.muster.service.internal.CallContexts;
+import java.util.Map;
 import io.muster.codec.Added;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Bytes;
@@ -16,11 +18,32 @@ public sealed interface InboxCommand {
      * @param arguments its encoded arguments
      * @param callers the entities that wait for the reply, outermost first
      * @param keepReply how long the reply is kept; 0 for a tell
+     * @param context the values of the caller's context carriers, or null
      */
-    record Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {}
+    record Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply, @Added(level = 2) CallContexts.@Nullable Values context) {
+        /** Creates a call without context. */
+        public Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {
+            this(to, method, arguments, callers, keepReply, null);
+        }
+
+        /** Returns this call with another time for its reply and another context. */
+        public Call with(long keep, CallContexts.@Nullable Values values) {
+            return new Call(to, method, arguments, callers, keep, values);
+        }
+
+        /** Returns the values of the context, which may be none. */
+        public Map<String, String> values() {
+            return context == null ? Map.of() : context.byName();
+        }
+    }
 
     /** Stores a call, which is due after a delay and not before a time. The shard draws an id if none is given. */
-    record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {}
+    record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {
+        /** Returns this command with another call. */
+        public Enqueue with(Call other) {
+            return new Enqueue(id, other, delay, notBefore);
+        }
+    }
 
     /**
      * Ends a message.

@@ -90,7 +90,8 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                 (id, message) -> MESSAGE_BYTES
                         + message.call().to().weight()
                         + message.call().arguments().size()
-                        + message.failure().length());
+                        + message.failure().length()
+ + message.call().values().entrySet().stream().mapToLong(value -> 100L + value.getKey().length() + value.getValue().length()).sum());
         states = new SavedStates(tables);
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
@@ -125,7 +126,8 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     @Override
     public Receipt apply(InboxCommand command, PartContext<InboxCommand> context) {
         return switch (command) {
-            case InboxCommand.Enqueue enqueue -> enqueue(enqueue, context);
+            case InboxCommand.Enqueue enqueue -> enqueue(
+                    context.callerContext() == null ? enqueue : enqueue.with(enqueue.call().with(enqueue.call().keepReply(), context.callerContext())), context);
             case InboxCommand.Done done -> change(done.id(), Message::inInbox, message -> done(message, done, context));
             case InboxCommand.Failed failed ->
                 change(failed.id(), Message::inInbox, message -> fail(message, failed, context));
@@ -153,7 +155,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         if (open != null) {
             InboxCommand.Call call = open.call();
             InboxCommand.Call unanswered =
-                    new InboxCommand.Call(call.to(), call.method(), call.arguments(), call.callers(), 0);
+                    call.with(0, call.context());
             messages.put(
                     id,
                     new Message(
@@ -205,7 +207,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         Message earlier = context.level() >= 2 ? messages.find(id) : null;
         if (earlier != null) {
             // A recovery has rewound the sender, which has run its method again.
-            if (earlier.call().equals(enqueue.call())) {
+            if (earlier.call().with(0, null).equals(enqueue.call().with(0, null))) {
                 return NONE;
             }
             id = MessageIds.of(context.shard(), position);
