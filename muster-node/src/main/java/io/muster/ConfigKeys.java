@@ -114,7 +114,8 @@ public final class ConfigKeys {
     public static final Key PRESET = choice(
             "muster.preset",
             Default.of("production"),
-            "Selects the defaults of unset keys. A preset changes only values, never behaviour.",
+            "Selects the defaults of unset keys. A preset changes only values, never behaviour."
+ + " Under `@QuarkusTest` and `@HelidonTest` the default is `testing`.",
             "development",
             "testing",
             "production");

@@ -70,7 +70,9 @@ final class ConfigNames {
             if (ConfigKeys.known(bare)
                     || ConfigLists.isElement(bare)
                     || injected(name)
-                    || COMMAND_LINE.contains(name)) {
+                    || COMMAND_LINE.contains(name)
+                    // The options of the simulator reach all tests of a build, also those on real nodes.
+                    || name.startsWith("muster.sim.")) {
                 continue;
             }
             ConfigKeys.Key credential = SecurityKeys.undecided(values) ? meantSecurityKey(bare) : null;

@@ -2,13 +2,12 @@ package io.muster.cdi.service;
 
 import io.muster.service.Services;
 import io.muster.spi.ContextCarrier;
-import jakarta.enterprise.inject.Any;
 
 /** Gives the services the beans that are {@link ContextCarrier}s, which restore their values in a request context. */
 final class ContextBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess beans) {
         services.useContextScope(beans::inRequest);
-        beans.container().createInstance().select(ContextCarrier.class, Any.Literal.INSTANCE).forEach(services::addContextCarrier);
+        beans.container().createInstance().select(ContextCarriers.class).get().all.forEach(services::addContextCarrier);
     }
 }

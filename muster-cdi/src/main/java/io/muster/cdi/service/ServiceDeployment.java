@@ -62,6 +62,7 @@ public final class ServiceDeployment {
         beans.add(WorkflowProducers.class);
         beans.add(ActivityInterceptor.class);
         beans.add(ActivityMethods.class);
+        beans.add(ContextCarriers.class);
         return beans;
     }
 

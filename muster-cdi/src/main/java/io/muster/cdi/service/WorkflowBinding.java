@@ -1,5 +1,11 @@
 package io.muster.cdi.service;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.Objects;
+import io.muster.Preset;
+import io.muster.cdi.extension.validation.TestRunners;
+import jakarta.enterprise.inject.Alternative;
 import io.muster.MusterConfig;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
@@ -42,6 +48,7 @@ final class WorkflowBinding implements ServiceBinding {
 
     private final Map<Class<?>, WorkflowOptions> workflows = new LinkedHashMap<>();
     private final List<Found> activities = new ArrayList<>();
+    private final Set<Class<?>> inspected = new HashSet<>();
     private volatile boolean instantiated;
 
     private record Found(Class<?> bean, Method method, String name, ActivityOptions options) {}
@@ -59,6 +66,21 @@ final class WorkflowBinding implements ServiceBinding {
         if (workflow != null) {
             inspection.enable(Service.WORKFLOWS);
             workflow(bean, workflow, inspection);
+            if (inTests(inspection.config())) {
+                // A test may deploy a producer of a mock, and not the bean that it stands for.
+                TestDoubles.fields(bean).forEach(field -> inspectActivities(field.getType(), inspection));
+            }
+        }
+        inspectActivities(bean, inspection);
+    }
+
+    private static boolean inTests(MusterConfig config) {
+        return config.preset() == Preset.TESTING || TestRunners.active();
+    }
+
+    private void inspectActivities(Class<?> bean, Inspection inspection) {
+        if (!inspected.add(bean)) {
+            return;
         }
         if (bean.isAnnotationPresent(Activity.class)) {
             inspection
@@ -72,7 +94,7 @@ final class WorkflowBinding implements ServiceBinding {
                 if (methods.stream().noneMatch(other -> overrides(bean, other, method))) {
                     activity(bean, method, activity, inspection);
                 }
-            } else if (declaredAbove(bean, bean, method)) {
+            } else if (declaredAbove(bean, bean, method) && !(isAlternative(bean) && inTests(inspection.config()))) {
                 inspection
                         .problems()
                         .error(
@@ -81,6 +103,12 @@ final class WorkflowBinding implements ServiceBinding {
                                 "overrides an @Activity, so every replay would run it. Repeat the annotation");
             }
         }
+    }
+
+    private static boolean isAlternative(Class<?> bean) {
+        return Stream.of(bean.getAnnotations())
+                .map(Annotation::annotationType)
+                .anyMatch(type -> type == Alternative.class || type.isAnnotationPresent(Alternative.class));
     }
 
     /** Returns the methods of a class and its superclasses, and the activities that it inherits as default methods. */
@@ -200,19 +228,26 @@ final class WorkflowBinding implements ServiceBinding {
         catalog.addImplementations(implementations(beans));
         ActivityMethods methods =
                 beans.container().createInstance().select(ActivityMethods.class).get();
+        TestDoubles doubles = inTests(services.node().config()) ? new TestDoubles(beans.container()) : null;
         for (Found found : activities) {
-            Bean<?> bean = beans.find(found.bean());
-            Method method = found.method();
-            method.setAccessible(true);
-            ActivityType.Body body = arguments -> beans.<Object, @Nullable Object>use(
-                    erased(bean), target -> BeanAccess.invoke(method, target, arguments));
-            methods.add(found.bean(), method, catalog.add(found.name(), found.options(), found.bean(), method, body));
+            found.method().setAccessible(true);
+            ActivityType.Body body = body(found, beans, doubles, catalog);
+            ActivityType activity = catalog.add(found.name(), found.options(), found.bean(), found.method(), body);
+            methods.add(found.bean(), found.method(), activity);
+            if (doubles != null) {
+                doubles.add(found.bean(), found.method(), activity);
+            }
         }
         workflows.forEach((type, options) -> {
             Bean<?> bean = beans.find(type);
             catalog.add(type, options, replay -> {
                 instantiateActivities(beans);
-                return beans.use(bean, code -> replay.apply((WorkflowCode<?, ?>) code));
+                return beans.use(bean, code -> {
+                    if (doubles != null) {
+                        doubles.journal(code, type);
+                    }
+                    return replay.apply((WorkflowCode<?, ?>) code);
+                });
             });
         });
         catalog.onParked(event -> {
@@ -220,6 +255,22 @@ final class WorkflowBinding implements ServiceBinding {
             var unused = events.fireAsync(event);
             events.fire(event);
         });
+    }
+
+    private static ActivityType.Body body(Found found, BeanAccess beans, @Nullable TestDoubles doubles, WorkflowCatalog catalog) {
+        Method method = found.method();
+        // In a test the bean may be absent, because something stands in for it.
+        Bean<?> known = doubles == null ? beans.find(found.bean()) : null;
+        return arguments -> {
+            TestDoubles.Target standIn = doubles == null
+                    ? null
+                    : doubles.target(Objects.requireNonNull(catalog.activity(found.name()))).orElse(null);
+            if (standIn != null) {
+                return beans.<@Nullable Object>inRequest(() -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
+            }
+            return beans.<Object, @Nullable Object>use(
+                    erased(known != null ? known : beans.find(found.bean())), target -> BeanAccess.invoke(method, target, arguments));
+        };
     }
 
     /** The container knows all beans, whereas a CDI Lite build records only those that use Muster. */
@@ -240,9 +291,12 @@ final class WorkflowBinding implements ServiceBinding {
         if (instantiated) {
             return;
         }
+        List<Class<?>> deployed = implementations(beans);
         for (Class<?> type : activities.stream().map(Found::bean).distinct().toList()) {
             try {
-                beans.use(beans.find(type), instance -> true);
+                if (deployed.contains(type)) {
+                    beans.use(beans.find(type), instance -> true);
+                }
             } catch (Exception e) {
                 Driver.LOG.log(Level.WARNING, "the activities of " + type.getName() + " cannot be created", e);
             }

@@ -1,0 +1,221 @@
+package io.muster.cdi.service;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * Creates proxies of classes, as {@link Proxy} does for interfaces. It writes the class file itself, because a bytecode
+ * library could clash with that of the application. No constructor of the class runs.
+ */
+final class ClassProxy {
+    private static final String SUFFIX = "$$MusterProxy";
+    private static final AtomicInteger NUMBERS = new AtomicInteger();
+    private static final ClassValue<Generated> CLASSES = new ClassValue<>() {
+        @Override
+        protected Generated computeValue(Class<?> type) {
+            try {
+                return new ClassProxy(type).generate();
+            } catch (ReflectiveOperationException | IOException e) {
+                throw new IllegalArgumentException("cannot create a proxy of " + type.getName() + ": " + e, e);
+            }
+        }
+    };
+
+    // The instructions and the tags of constants, as in the specification of the virtual machine.
+    private static final int ALOAD_0 = 0x2a;
+    private static final int ILOAD = 0x15;
+    private static final int SIPUSH = 0x11;
+    private static final int DUP = 0x59;
+    private static final int AALOAD = 0x32;
+    private static final int AASTORE = 0x53;
+    private static final int IRETURN = 0xac;
+    private static final int RETURN = 0xb1;
+    private static final int GETSTATIC = 0xb2;
+    private static final int GETFIELD = 0xb4;
+    private static final int INVOKEVIRTUAL = 0xb6;
+    private static final int INVOKESTATIC = 0xb8;
+    private static final int INVOKEINTERFACE = 0xb9;
+    private static final int ANEWARRAY = 0xbd;
+    private static final int CHECKCAST = 0xc0;
+    private static final int FIELD = 9;
+    private static final int METHOD = 10;
+    private static final int INTERFACE_METHOD = 11;
+
+    private final Class<?> type;
+    private final String name;
+    private final ByteArrayOutputStream pool = new ByteArrayOutputStream();
+    private final Map<List<Object>, Integer> constants = new HashMap<>();
+
+    private record Generated(Constructor<?> allocator, Field handler) {}
+
+    private ClassProxy(Class<?> type) {
+        this.type = type;
+        this.name = type.getName().replace('.', '/') + SUFFIX + NUMBERS.incrementAndGet();
+    }
+
+    /** Returns an instance of a class or an interface whose methods, except final ones, call a handler. */
+    static Object of(Class<?> type, InvocationHandler handler) {
+        if (type.isInterface()) {
+            return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type, Marker.class}, handler);
+        }
+        try {
+            Generated generated = CLASSES.get(type);
+            Object proxy = generated.allocator().newInstance();
+            generated.handler().set(proxy, handler);
+            return proxy;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot create a proxy of " + type.getName() + ": " + e, e);
+        }
+    }
+
+    /** Marks the proxies of interfaces. */
+    public interface Marker {}
+
+    static boolean isProxy(Object value) {
+        return value instanceof Marker || value.getClass().getName().contains(SUFFIX);
+    }
+
+    private Generated generate() throws ReflectiveOperationException, IOException {
+        Map<String, Method> bySignature = new TreeMap<>();
+        Stream.concat(Inspection.methods(type).stream(), Stream.of(type.getMethods()))
+                .filter(method -> method.getDeclaringClass() != Object.class)
+                .forEach(method -> bySignature.putIfAbsent(method.getName() + descriptor(method), method));
+        Method[] methods = bySignature.values().stream()
+                .filter(method -> (method.getModifiers() & (Modifier.STATIC | Modifier.PRIVATE | Modifier.FINAL)) == 0)
+                .toArray(Method[]::new);
+        Class<?> made = MethodHandles.privateLookupIn(type, MethodHandles.lookup()).defineClass(classFile(methods));
+        made.getField("methods").set(null, methods);
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        Constructor<?> allocator = (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), made, Object.class.getConstructor());
+        return new Generated(allocator, made.getField("handler"));
+    }
+
+    private static String descriptor(Method method) {
+        return MethodType.methodType(method.getReturnType(), method.getParameterTypes()).toMethodDescriptorString();
+    }
+
+    private byte[] classFile(Method[] methods) throws IOException {
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        shorts(members, Modifier.PUBLIC | Modifier.FINAL, classNamed(name), classOf(type), 0, 2);
+        shorts(members, Modifier.PUBLIC, text("handler"), text(InvocationHandler.class.descriptorString()), 0);
+        shorts(members, Modifier.PUBLIC | Modifier.STATIC, text("methods"), text(Method[].class.descriptorString()), 0);
+        shorts(members, methods.length);
+        for (int i = 0; i < methods.length; i++) {
+            byte[] code = code(methods[i], i);
+            shorts(members, Modifier.PUBLIC, text(methods[i].getName()), text(descriptor(methods[i])), 1, text("Code"));
+            shorts(members, 0, code.length + 12, 8, 1 + 2 * methods[i].getParameterCount(), 0, code.length);
+            members.write(code);
+            shorts(members, 0, 0);
+        }
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        shorts(file, 0xcafe, 0xbabe, 0, 61, constants.size() + 1);
+        pool.writeTo(file);
+        members.writeTo(file);
+        shorts(file, 0);
+        return file.toByteArray();
+    }
+
+    /** Returns the code of {@code return handler.invoke(this, methods[index], new Object[] {...})}. */
+    private byte[] code(Method method, int index) throws IOException {
+        ByteArrayOutputStream code = new ByteArrayOutputStream();
+        code.write(ALOAD_0);
+        emit(code, GETFIELD, member(FIELD, classNamed(name), "handler", InvocationHandler.class.descriptorString()));
+        code.write(ALOAD_0);
+        emit(code, GETSTATIC, member(FIELD, classNamed(name), "methods", Method[].class.descriptorString()));
+        emit(code, SIPUSH, index);
+        code.write(AALOAD);
+        emit(code, SIPUSH, method.getParameterCount());
+        emit(code, ANEWARRAY, classOf(Object.class));
+        int local = 1;
+        for (int i = 0; i < method.getParameterCount(); i++) {
+            Class<?> parameter = method.getParameterTypes()[i];
+            code.write(DUP);
+            emit(code, SIPUSH, i);
+            code.write(ILOAD + kind(parameter));
+            code.write(local);
+            local += parameter == long.class || parameter == double.class ? 2 : 1;
+            if (parameter.isPrimitive()) {
+                emit(code, INVOKESTATIC, member(METHOD, classOf(box(parameter)), "valueOf", MethodType.methodType(box(parameter), parameter).descriptorString()));
+            }
+            code.write(AASTORE);
+        }
+        MethodType invoke = MethodType.methodType(Object.class, Object.class, Method.class, Object[].class);
+        emit(code, INVOKEINTERFACE, member(INTERFACE_METHOD, classOf(InvocationHandler.class), "invoke", invoke.descriptorString()));
+        code.write(new byte[] {4, 0});
+        Class<?> result = method.getReturnType();
+        if (result != void.class) {
+            emit(code, CHECKCAST, classOf(box(result)));
+        }
+        if (result.isPrimitive() && result != void.class) {
+            emit(code, INVOKEVIRTUAL, member(METHOD, classOf(box(result)), result + "Value", "()" + result.descriptorString()));
+        }
+        code.write(result == void.class ? RETURN : IRETURN + kind(result));
+        return code.toByteArray();
+    }
+
+    /** Returns the distance of a type's load and return instructions from those of {@code int}. */
+    private static int kind(Class<?> type) {
+        return type.isPrimitive() ? List.of(long.class, float.class, double.class).indexOf(type) + 1 : 4;
+    }
+
+    private static Class<?> box(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
+    }
+
+    private static void emit(ByteArrayOutputStream code, int instruction, int operand) {
+        code.write(instruction);
+        shorts(code, operand);
+    }
+
+    private static void shorts(ByteArrayOutputStream out, int... values) {
+        for (int value : values) {
+            out.write(value >> 8);
+            out.write(value);
+        }
+    }
+
+    private int text(String value) throws IOException {
+        if (constants.putIfAbsent(List.of(value), constants.size() + 1) == null) {
+            pool.write(1);
+            new DataOutputStream(pool).writeUTF(value);
+        }
+        return constants.getOrDefault(List.of(value), 0);
+    }
+
+    private int constant(int tag, int... references) {
+        List<Object> key = List.of(tag, references[0], references[references.length - 1]);
+        if (constants.putIfAbsent(key, constants.size() + 1) == null) {
+            pool.write(tag);
+            shorts(pool, references);
+        }
+        return constants.getOrDefault(key, 0);
+    }
+
+    private int classNamed(String internalName) throws IOException {
+        return constant(7, text(internalName));
+    }
+
+    private int classOf(Class<?> named) throws IOException {
+        return classNamed(named.getName().replace('.', '/'));
+    }
+
+    private int member(int tag, int owner, String member, String descriptor) throws IOException {
+        return constant(tag, owner, constant(12, text(member), text(descriptor)));
+    }
+}

@@ -1,0 +1,136 @@
+package io.muster.cdi.service;
+
+import io.muster.service.workflow.internal.ActivityType;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import jakarta.inject.Singleton;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the calls of mocks, spies, alternatives and produced objects activities, in tests. The container intercepts
+ * none of them, so this class puts a proxy into each field through which workflow code reaches one. It is thread-safe.
+ */
+final class TestDoubles {
+    /** How many beans may lie between a workflow and its activities. */
+    private static final int DEPTH_MAX = 3;
+
+    private final BeanContainer container;
+    private final List<Declared> declared = new ArrayList<>();
+    private final Map<ActivityType, Target> targets = new ConcurrentHashMap<>();
+
+    private record Declared(Class<?> bean, Method method, ActivityType activity) {}
+
+    /** The object that stands in for the bean of an activity, and its method. */
+    record Target(Object object, Method method) {}
+
+    TestDoubles(BeanContainer container) {
+        this.container = container;
+    }
+
+    /** Adds an activity, before any workflow runs. */
+    void add(Class<?> bean, Method method, ActivityType activity) {
+        declared.add(new Declared(bean, method, activity));
+    }
+
+    /** Returns what the latest call of an activity was made on, if that was not its own bean. */
+    Optional<Target> target(ActivityType activity) {
+        return Optional.ofNullable(targets.get(activity));
+    }
+
+    /** Returns the fields of a class of the application that may hold beans. */
+    static List<Field> fields(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, owner -> owner != null && owner.getClassLoader() != null, Class::getSuperclass)
+                .flatMap(owner -> Inspection.declared(owner::getDeclaredFields).stream())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+                .filter(field -> field.getType().getClassLoader() != null && !field.getType().isArray())
+                .toList();
+    }
+
+    /** Replaces the test doubles in the fields of a workflow's instance, and in those of the beans that it uses. */
+    void journal(Object instance, Class<?> type) throws IllegalAccessException {
+        journal(instance, type, 0);
+    }
+
+    private synchronized void journal(Object instance, Class<?> type, int depth) throws IllegalAccessException {
+        for (Field field : fields(type)) {
+            Object value = field.trySetAccessible() ? field.get(instance) : null;
+            if (value == null || ClassProxy.isProxy(value)) {
+                continue;
+            }
+            Bean<?> bean = resolve(field);
+            List<Declared> offered = offeredBy(field.getType());
+            boolean own = bean != null && offered.stream().anyMatch(each -> each.bean() == bean.getBeanClass());
+            if (!offered.isEmpty() && (!own || acceptsMocks(value)) && bean != null) {
+                field.set(instance, proxy(field.getType(), value, offered));
+            } else if (offered.isEmpty() && bean != null && depth < DEPTH_MAX && !isMusters(bean.getBeanClass())) {
+                Object helper = unwrap(bean, value);
+                if (helper != null) {
+                    journal(helper, bean.getBeanClass(), depth + 1);
+                }
+            }
+        }
+    }
+
+    private static boolean isMusters(Class<?> type) {
+        return Objects.equals(type.getProtectionDomain(), TestDoubles.class.getProtectionDomain());
+    }
+
+    private @Nullable Bean<?> resolve(Field field) {
+        Annotation[] qualifiers = Stream.of(field.getAnnotations())
+                .filter(annotation -> container.isQualifier(annotation.annotationType()))
+                .toArray(Annotation[]::new);
+        try {
+            return container.resolve(container.getBeans(field.getGenericType(), qualifiers));
+        } catch (RuntimeException notOneBean) {
+            return null;
+        }
+    }
+
+    /** Returns the instance behind a reference, if its class declares the bean and it outlives a request. */
+    private <B> @Nullable Object unwrap(Bean<B> bean, Object reference) {
+        Class<? extends Annotation> scope = bean.getScope();
+        Object instance = scope == ApplicationScoped.class
+                ? container.getContext(scope).get(bean, container.createCreationalContext(bean))
+                : scope == Dependent.class || scope == Singleton.class ? reference : null;
+        return bean.getBeanClass().isInstance(instance) ? instance : null;
+    }
+
+    /** Quarkus installs a mock in the client proxy, at any time. */
+    private static boolean acceptsMocks(Object reference) {
+        return Stream.of(reference.getClass().getInterfaces()).anyMatch(type -> type.getName().equals("io.quarkus.arc.impl.Mockable"));
+    }
+
+    /** Returns the activities of a class, or else those of the classes that implement it. */
+    private List<Declared> offeredBy(Class<?> type) {
+        List<Declared> own = declared.stream().filter(each -> each.bean() == type).toList();
+        return !own.isEmpty() ? own : declared.stream().filter(each -> type.isAssignableFrom(each.bean())).toList();
+    }
+
+    private Object proxy(Class<?> type, Object target, List<Declared> offered) {
+        return ClassProxy.of(type, (proxy, method, given) -> {
+            @Nullable Object[] arguments = given == null ? new Object[0] : given;
+            method.trySetAccessible();
+            for (Declared each : ActivityType.journaled() ? offered : List.<Declared>of()) {
+                if (each.method().getName().equals(method.getName())
+                        && Inspection.parameters(each.bean(), each.method()).equals(Inspection.parameters(each.bean(), method))) {
+                    targets.put(each.activity(), new Target(target, method));
+                    return each.activity().call(arguments);
+                }
+            }
+            return BeanAccess.invoke(method, target, arguments);
+        });
+    }
+}
