@@ -2,6 +2,8 @@ package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Instant;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.ServiceException;
 import io.muster.service.Services;
 import io.muster.service.workflow.ActivityContext;
@@ -176,9 +178,19 @@ final class RepairWorkload implements Workload {
     }
 
     @Override
+    public void recovered(Recovery recovery, Instant time) {
+        answers.clear();
+        confirmed.clear();
+    }
+
+    @Override
     public boolean idle(Services services) {
-        return services.workflows().search(WorkflowSearch.ALL.withType("import").withLimit(1000)).executions().stream()
-                .allMatch(info -> info.state().closed() || info.state() == WorkflowState.PARKED);
+        List<WorkflowInfo> imports = services.workflows().search(WorkflowSearch.ALL.withType("import").withLimit(1000)).executions();
+        // The imports from before a recovery have lost their clients.
+        imports.stream()
+                .filter(info -> !answers.containsKey(info.key()))
+                .forEach(info -> WorkflowWorkload.cancel(services.workflows().handle(Import.class, info.key()), info));
+        return imports.stream().allMatch(info -> info.state().closed() || info.state() == WorkflowState.PARKED);
     }
 
     @Override
