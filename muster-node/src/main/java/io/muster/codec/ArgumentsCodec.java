@@ -1,6 +1,11 @@
 package io.muster.codec;
 
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +15,17 @@ import org.jspecify.annotations.Nullable;
 public final class ArgumentsCodec {
     private final String where;
     private final List<TypeCodec<Object>> parameters;
+    private final List<String> names;
+    private final BitSet annotated;
+    private final Set<String> sensitiveFields;
 
-    ArgumentsCodec(String where, List<TypeCodec<Object>> parameters) {
+    ArgumentsCodec(String where, List<TypeCodec<Object>> parameters, List<String> names, BitSet annotated) {
+        this.names = names;
+        this.annotated = annotated;
+        Set<String> found = new HashSet<>();
+        parameters.forEach(parameter -> found.addAll(parameter.sensitiveFields()));
+        annotated.stream().forEach(i -> found.add(Masks.ofParameter(where, names.get(i), i, parameters.size())));
+        this.sensitiveFields = Set.copyOf(found);
         this.where = where;
         this.parameters = List.copyOf(parameters);
     }
@@ -87,6 +101,42 @@ public final class ArgumentsCodec {
             sum = Digests.then(sum, parameters.get(i).digest(arguments[i]));
         }
         return sum;
+    }
+
+    /**
+     * Returns encoded arguments as a JSON object by parameter name; see {@link TypeCodec#toJson}.
+     *
+     * @param encoded what {@link #encode} returned
+     * @param sensitive members and parameters to mask besides the annotated ones
+     * @throws MalformedValueException if the bytes are not arguments of this method
+     */
+    public String toJson(byte[] encoded, Set<String> sensitive) {
+        Masks masks = new Masks(sensitive);
+        return JsonText.write(tree(encoded, new JsonView(masks), masks));
+    }
+
+    /** Returns the descriptions of the sensitive parameters and members; see {@link TypeCodec#sensitiveFields}. */
+    public Set<String> sensitiveFields() {
+        return sensitiveFields;
+    }
+
+    /**
+     * Returns the texts of the sensitive values; see {@link TypeCodec#secrets}.
+     *
+     * @param encoded what {@link #encode} returned
+     */
+    public List<String> secrets(byte[] encoded) {
+        return sensitiveFields.isEmpty() ? List.of() : JsonView.secretsOf(view -> tree(encoded, view, Masks.NONE));
+    }
+
+    private Object tree(byte[] encoded, JsonView view, Masks masks) {
+        @Nullable Object[] values = decode(encoded);
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < values.length; i++) {
+            boolean hidden = annotated.get(i) || masks.hides(where, names.get(i), i, values.length);
+            tree.put(names.get(i), view.tree(parameters.get(i).shape(), values[i], hidden));
+        }
+        return tree;
     }
 
     private void checkCount(@Nullable Object[] arguments) {

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.Sensitive;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
@@ -38,7 +39,7 @@ final class ClassShapes {
                         Names.of(component.getName(), component),
                         Access.getter(component.getAccessor()),
                         null,
-                        builder.shape(component.getGenericType(), type, path)));
+                        builder.shape(component.getGenericType(), type, path)).sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
             }
             checkNames(raw, members, place);
             Class<?>[] parameters =
@@ -80,7 +81,7 @@ final class ClassShapes {
                         Names.of(field.getName(), field),
                         Access.getter(field),
                         Access.setter(field),
-                        owned.shape(builder, place)));
+                        owned.shape(builder, place)).sensitiveIf(field.isAnnotationPresent(Sensitive.class)));
             }
             // The JVM promises no order of fields; this one is the same everywhere.
             members.sort(Comparator.comparing(Members.Member::name));

@@ -2,8 +2,10 @@ package io.muster.codec;
 
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,11 +109,31 @@ public final class Codecs {
      * @throws NotEncodableException with the first problem of the first parameter that has one
      */
     public ArgumentsCodec arguments(Type[] types, String[] names, String where) {
+        return arguments(types, names, where, new BitSet());
+    }
+
+    /**
+     * Like {@link #arguments(Type[], String[], String)}, but also sees {@link io.muster.Sensitive} on parameters.
+     *
+     * @param method the method
+     * @param types the generic types of its parameters
+     * @param names their names
+     * @param where the stored name of the method, which the descriptions of sensitive parameters refer to
+     */
+    public ArgumentsCodec arguments(Method method, Type[] types, String[] names, String where) {
+        BitSet sensitive = new BitSet();
+        for (int i = 0; i < types.length; i++) {
+            sensitive.set(i, SensitiveMembers.isSensitive(method, i));
+        }
+        return arguments(types, names, where, sensitive);
+    }
+
+    private ArgumentsCodec arguments(Type[] types, String[] names, String where, BitSet sensitive) {
         List<TypeCodec<Object>> parameters = new ArrayList<>();
         for (int i = 0; i < types.length; i++) {
             parameters.add(of(types[i], where + ": parameter " + names[i]));
         }
-        return new ArgumentsCodec(where, parameters);
+        return new ArgumentsCodec(where, parameters, List.of(names), sensitive);
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the named members of a record, class or exception as a map, and decodes them by name. */
@@ -24,9 +25,13 @@ final class Members {
 
     /** A member's names, accessors and shape. */
     record Member(
-            Names names, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
+            Names names, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape, boolean sensitive) {
         Member(Names names, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
-            this(names, new Packed(Members.packed(names.stored()), Digests.of(names.stored())), getter, setter, shape);
+            this(names, new Packed(Members.packed(names.stored()), Digests.of(names.stored())), getter, setter, shape, false);
+        }
+
+        Member sensitiveIf(boolean annotated) {
+            return new Member(names, packed, getter, setter, shape, annotated);
         }
 
         String name() {
@@ -58,6 +63,18 @@ final class Members {
         Packer out = new Packer();
         out.string(name);
         return out.toByteArray();
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    List<String> storedNames() {
+        return Stream.of(list).map(member -> member.names().stored()).toList();
+    }
+
+    List<String> currentNames() {
+        return Stream.of(list).map(Member::name).toList();
     }
 
     int count() {

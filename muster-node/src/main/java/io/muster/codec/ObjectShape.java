@@ -25,6 +25,14 @@ final class ObjectShape implements Shape<Object> {
         maker = constructor;
     }
 
+    Members members() {
+        return members;
+    }
+
+    Object make() {
+        return maker.make();
+    }
+
     private Object sample() {
         Object known = sample;
         if (known == null) {
@@ -72,7 +80,11 @@ final class ObjectShape implements Shape<Object> {
         } catch (RuntimeException e) {
             throw new MalformedValueException(position, "cannot instantiate " + type.getSimpleName() + ": " + e, e);
         }
-        @Nullable Object[] values = members.read(in, made);
+        return set(made, members.read(in, made));
+    }
+
+    /** Sets all fields of an instance, and returns it. */
+    Object set(Object made, @Nullable Object[] values) {
         for (int i = 0; i < values.length; i++) {
             Access.Setter setter = members.member(i).setter();
             if (setter != null) {

@@ -33,6 +33,14 @@ final class RecordShape implements Shape<Object> {
         maker = canonical;
     }
 
+    Members members() {
+        return members;
+    }
+
+    Object make(@Nullable Object[] values) {
+        return maker.make(values);
+    }
+
     @Override
     public void write(Packer out, Object value) {
         members.write(out, value, null);

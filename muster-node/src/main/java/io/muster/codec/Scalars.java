@@ -32,6 +32,20 @@ final class Scalars {
         return TABLE.get(type);
     }
 
+    /** Returns the class that a scalar shape stands for; for a primitive, its wrapper. */
+    static Class<?> typeOf(Scalar<?> shape) {
+        Object zero = shape.zero();
+        if (zero != null) {
+            return zero.getClass();
+        }
+        for (Map.Entry<Class<?>, Shape<?>> entry : TABLE.entrySet()) {
+            if (entry.getValue().equals(shape)) {
+                return entry.getKey();
+            }
+        }
+        throw new IllegalArgumentException("the shape is not in the table");
+    }
+
     private static Map<Class<?>, Shape<?>> table() {
         Map<Class<?>, Shape<?>> table = new HashMap<>();
         numbers(table);

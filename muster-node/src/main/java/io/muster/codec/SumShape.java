@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -9,6 +10,7 @@ final class SumShape implements Shape<Object> {
     private final String name;
     private final Map<Class<?>, Variant> byClass = new HashMap<>();
     private final Map<String, Variant> byName = new HashMap<>();
+    private final Map<Class<?>, Shape<Object>> shapes = new LinkedHashMap<>();
 
     /** One permitted class. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -20,12 +22,17 @@ final class SumShape implements Shape<Object> {
     }
 
     void complete(Map<Class<?>, Shape<Object>> variants) {
+        shapes.putAll(variants);
         variants.forEach((type, shape) -> {
             Names names = Names.of(type);
             Variant variant = new Variant(Members.packed(names.stored()), Digests.of(names.stored()), shape);
             byClass.put(type, variant);
             names.accepted().forEach(accepted -> byName.put(accepted, variant));
         });
+    }
+
+    Map<Class<?>, Shape<Object>> variants() {
+        return shapes;
     }
 
     private Variant variantOf(Object value) {

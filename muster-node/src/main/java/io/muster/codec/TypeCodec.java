@@ -2,6 +2,9 @@ package io.muster.codec;
 
 import java.lang.reflect.Type;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypeCodec<T> {
     private static final int CAPACITY_MAX = 128;
+    private static final int JSON_MAX = 4 << 20;
 
     private final Type type;
     private final String where;
@@ -18,6 +22,8 @@ public final class TypeCodec<T> {
     private final boolean immutable;
     // The first size of a buffer. It is only a hint, so threads may race for it.
     private int capacity;
+    // Computed on first use, perhaps twice.
+    private volatile @Nullable Set<String> sensitiveFields;
 
     TypeCodec(Type type, String where, Shape<T> shape) {
         this.type = type;
@@ -193,6 +199,61 @@ public final class TypeCodec<T> {
         Unpacker in = new Unpacker(out.toByteArray());
         in.beExact();
         return read(in);
+    }
+
+    Shape<T> shape() {
+        return shape;
+    }
+
+    /**
+     * Returns an encoded value as compact JSON, with {@code "***"} for each sensitive member.
+     *
+     * @param encoded what {@link #encode} returned
+     * @param sensitive members to mask besides the annotated ones, from {@link #sensitiveFields} of any version
+     * @throws MalformedValueException if the bytes are not a value of this type
+     */
+    public String toJson(byte[] encoded, Set<String> sensitive) {
+        return JsonText.write(new JsonView(new Masks(sensitive)).tree(shape, decode(encoded), false));
+    }
+
+    /**
+     * Encodes a value that is given as JSON, in the form of {@link #toJson}.
+     *
+     * @param json one document of at most 4,194,304 characters
+     * @throws IllegalArgumentException if it is not a value of this type; the message has the path and the remedy
+     */
+    @SuppressWarnings("unchecked") // built by the shape of T
+    public byte[] fromJson(String json) {
+        if (json.length() > JSON_MAX) {
+            throw new IllegalArgumentException("the JSON text has " + json.length() + " characters, and the limit is "
+                    + JSON_MAX + ". Pass a reference to the data");
+        }
+        try {
+            return encode((T) JsonInput.value(shape, JsonText.parse(json, LinkedHashMap::new), "$"));
+        } catch (NotEncodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns opaque and stable descriptions, each under 400 bytes, of the sensitive members in this type. */
+    public Set<String> sensitiveFields() {
+        Set<String> known = sensitiveFields;
+        if (known == null) {
+            known = SensitiveMembers.of(shape);
+            sensitiveFields = known;
+        }
+        return known;
+    }
+
+    /**
+     * Returns the texts of the sensitive values that have at least four characters, longest first.
+     *
+     * @param encoded what {@link #encode} returned; bytes that do not decode have no such texts
+     */
+    public List<String> secrets(byte[] encoded) {
+        return sensitiveFields().isEmpty()
+                ? List.of()
+                : JsonView.secretsOf(view -> view.tree(shape, decode(encoded), false));
     }
 
     @Override

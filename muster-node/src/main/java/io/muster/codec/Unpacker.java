@@ -147,6 +147,12 @@ public final class Unpacker {
         return false;
     }
 
+    /** Returns the format of the byte at an offset from here, without reading it. */
+    Format peek(int offset) {
+        need(offset + 1L);
+        return Format.of(bytes[at + offset] & 0xff);
+    }
+
     /** Reads a boolean. */
     public boolean bool() {
         int format = next();

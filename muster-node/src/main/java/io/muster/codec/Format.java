@@ -1,0 +1,35 @@
+package io.muster.codec;
+
+/** The families of MessagePack formats, for readers that have no declared type to follow. */
+enum Format {
+    BOOLEAN,
+    INTEGER,
+    FLOAT,
+    DOUBLE,
+    STRING,
+    BINARY,
+    ARRAY,
+    MAP,
+    OTHER;
+
+    /** Returns the family of the first byte of a value. */
+    static Format of(int first) {
+        if (first <= 0x7f || first >= 0xe0) {
+            return INTEGER;
+        }
+        if (first <= 0xbf) {
+            return first <= 0x8f ? MAP : first <= 0x9f ? ARRAY : STRING;
+        }
+        return switch (first) {
+            case 0xc2, 0xc3 -> BOOLEAN;
+            case 0xc4, 0xc5, 0xc6 -> BINARY;
+            case 0xca -> FLOAT;
+            case 0xcb -> DOUBLE;
+            case 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd1, 0xd2, 0xd3 -> INTEGER;
+            case 0xd9, 0xda, 0xdb -> STRING;
+            case 0xdc, 0xdd -> ARRAY;
+            case 0xde, 0xdf -> MAP;
+            default -> OTHER;
+        };
+    }
+}

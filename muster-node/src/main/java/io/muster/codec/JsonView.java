@@ -1,0 +1,148 @@
+package io.muster.codec;
+
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Converts values to trees for {@link JsonText}, and collects the texts that it masks. Used by one thread, once. */
+final class JsonView {
+    /** The member that names the variant of a sealed type. */
+    static final String TYPE = "@type";
+
+    /** The member that holds a variant without members of its own, such as an enum constant. */
+    static final String VALUE = "@value";
+
+    /** Shorter texts occur in too many messages by chance. */
+    private static final int SECRET_MIN = 4;
+
+    private final Masks masks;
+    private final Set<String> secrets = new HashSet<>();
+
+    JsonView(Masks masks) {
+        this.masks = masks;
+    }
+
+    /** Returns the texts that a conversion masks, longest first. If it fails, returns those up to the failure. */
+    static List<String> secretsOf(Consumer<JsonView> conversion) {
+        JsonView view = new JsonView(Masks.NONE);
+        try {
+            conversion.accept(view);
+        } catch (RuntimeException undecodable) {
+            return view.secrets();
+        }
+        return view.secrets();
+    }
+
+    private List<String> secrets() {
+        return secrets.stream()
+                .filter(secret -> secret.length() >= SECRET_MIN)
+                .sorted(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /** Returns the tree of a value, or the mask if the value is {@code hidden}. */
+    @Nullable
+    Object tree(Shape<?> shape, @Nullable Object value, boolean hidden) {
+        Object tree = value == null ? null : present(shape, value, hidden);
+        return hidden ? Masks.HIDDEN : tree;
+    }
+
+    @SuppressWarnings("unchecked") // the value was decoded by the shape
+    private @Nullable Object present(Shape<?> shape, Object value, boolean hidden) {
+        return switch (shape) {
+            case RecordShape record -> members(record.members(), value, hidden);
+            case ObjectShape object -> members(object.members(), value, hidden);
+            case SumShape sum -> variant(sum, value, hidden);
+            case OptionalShape<?> optional ->
+                tree(optional.inner(), ((OptionalShape<Object>) optional).unwrap().apply(value), hidden);
+            case ArrayShape array -> {
+                if (hidden && value instanceof char[] characters) {
+                    secrets.add(new String(characters));
+                }
+                yield elements(
+                        array.inner(),
+                        IntStream.range(0, Array.getLength(value))
+                                .mapToObj(i -> Array.get(value, i))
+                                .toList(),
+                        hidden);
+            }
+            case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, hidden);
+            case MapShape map -> entries(map, (Map<?, ?>) value, hidden);
+            case ValueCodecShape foreign ->
+                leaf(value, UntypedJson.text(foreign.codec().encode(value)), hidden);
+            default -> leaf(value, JsonScalars.show(value), hidden);
+        };
+    }
+
+    private Object leaf(Object value, Object shown, boolean hidden) {
+        if (hidden && !(value instanceof Boolean)) {
+            secrets.add(shown.toString());
+            secrets.add(value.toString());
+        }
+        return shown;
+    }
+
+    private Map<String, @Nullable Object> members(Members members, Object value, boolean hidden) {
+        Set<String> described = masks.hidden(members.owner(), members.storedNames());
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < members.count(); i++) {
+            Members.Member member = members.member(i);
+            boolean hide = hidden
+                    || member.sensitive()
+                    || described.contains(member.names().stored());
+            tree.put(member.name(), tree(member.shape(), member.getter().get(value), hide));
+        }
+        return tree;
+    }
+
+    private Object variant(SumShape sum, Object value, boolean hidden) {
+        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        Shape<?> shape = Objects.requireNonNull(sum.variants().get(type));
+        Object body = present(shape, value, hidden);
+        Map<Object, @Nullable Object> tree = new LinkedHashMap<>();
+        tree.put(TYPE, type.getSimpleName());
+        if (body instanceof Map<?, ?> members) {
+            members.forEach(tree::put);
+        } else {
+            tree.put(VALUE, body);
+        }
+        return tree;
+    }
+
+    private List<@Nullable Object> elements(Shape<?> inner, Collection<?> values, boolean hidden) {
+        List<@Nullable Object> tree = new ArrayList<>();
+        values.forEach(element -> tree.add(tree(inner, element, hidden)));
+        return tree;
+    }
+
+    private Object entries(MapShape shape, Map<?, ?> map, boolean hidden) {
+        List<List<@Nullable Object>> pairs = new ArrayList<>();
+        map.forEach((key, value) ->
+                pairs.add(Arrays.asList(tree(shape.key(), key, hidden), tree(shape.inner(), value, hidden))));
+        return object(pairs);
+    }
+
+    /** Returns pairs as an object, or as they are if a key is structured or null. */
+    static Object object(List<List<@Nullable Object>> pairs) {
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (List<@Nullable Object> pair : pairs) {
+            Object key = pair.get(0);
+            if (key == null || key instanceof Map || key instanceof List) {
+                return pairs;
+            }
+            tree.put(key.toString(), pair.get(1));
+        }
+        return tree;
+    }
+}
