@@ -445,7 +445,8 @@ public final class ConfigKeys {
             MembershipKeys.DIVERGENCE,
             SHUTDOWN_TIMEOUT,
             CONFIG_UNKNOWN,
-            CheckKeys.DETERMINISM);
+            CheckKeys.DETERMINISM,
+            CheckKeys.JSON_TYPES);
 
     private static final List<Key> ALL =
             Stream.concat(IN_COMPONENTS.stream(), extra().stream()).toList();

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link MusterConfig} from text values: parses every key, then checks the rules between keys. Single use. */
@@ -345,6 +346,13 @@ final class ConfigReader {
         }
         if (values.choice(CheckKeys.DETERMINISM).equals("warn")) {
             beans.put(CheckKeys.DETERMINISM.name(), "warn");
+        }
+        String jsonTypes = values.set(CheckKeys.JSON_TYPES);
+        if (jsonTypes != null) {
+            beans.put(CheckKeys.JSON_TYPES.name(), jsonTypes);
+            if (!Stream.of(jsonTypes.split(",", -1)).allMatch(name -> name.strip().matches("[\\p{L}\\d_$.]+"))) {
+                values.error(1502, CheckKeys.JSON_TYPES, "is not a list of classes. Give full class names, separated by commas");
+            }
         }
         for (ConfigKeys.Key key : ConfigKeys.extra()) {
             if (values.set(key) != null) {

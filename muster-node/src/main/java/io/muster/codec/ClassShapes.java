@@ -1,11 +1,13 @@
 package io.muster.codec;
 
 import io.muster.Sensitive;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The part of {@link ShapeBuilder} that builds shapes for application classes: records, sealed types and plain classes.
@@ -39,7 +42,7 @@ final class ClassShapes {
                         Names.of(component.getName(), component),
                         Access.getter(component.getAccessor()),
                         null,
-                        builder.shape(component.getGenericType(), type, path)).sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
+                        argument(component, component.getGenericType(), type, path)).sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
             }
             checkNames(raw, members, place);
             Class<?>[] parameters =
@@ -54,7 +57,59 @@ final class ClassShapes {
         return shape;
     }
 
+    /** Returns the shape of a member that is passed to a constructor. */
+    private Shape<Object> argument(AnnotatedElement member, Type type, Resolved owner, String path) {
+        Shape<Object> json = builder.jsonShape(member, type, owner, path);
+        return json != null ? json : builder.shape(type, owner, path);
+    }
+
+    private boolean needsArguments(Class<?> raw) {
+        return builder.allTypes()
+                && (raw.getEnclosingClass() == null || Modifier.isStatic(raw.getModifiers()))
+                && Stream.of(raw.getDeclaredConstructors()).allMatch(constructor -> constructor.getParameterCount() > 0);
+    }
+
+    /** Builds a class like a record, through the constructor that takes all its fields. */
+    private Shape<Object> construct(Resolved type, Place place, RecordShape shape) {
+        Class<?> raw = type.raw();
+        List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, f -> true, builder));
+        MatchingConstructor match =
+                MatchingConstructor.find(raw, owned.stream().map(OwnedField::field).toList());
+        owned.sort(Comparator.comparing(each -> Names.of(each.field().getName(), each.field()).stored()));
+        try {
+            List<Members.Member> members = new ArrayList<>();
+            for (OwnedField each : owned) {
+                Field field = each.field();
+                Shape<Object> inner = argument(field, field.getGenericType(), each.owner(), each.place(place).path());
+                members.add(new Members.Member(Names.of(field.getName(), field), Access.getter(field), null, inner)
+                        .sensitiveIf(match != null && match.isSensitive(field)));
+            }
+            if (match == null) {
+                return builder.problem(
+                        CodecProblem.Kind.NO_CONSTRUCTOR,
+                        place,
+                        raw.getSimpleName() + " has no constructor without parameters, and none that takes exactly its fields",
+                        "Add one (it may be private), make it a record, or " + UnsupportedTypes.WAYS_OUT);
+            }
+            checkDistinct(raw, members, place);
+            checkNames(raw, members, place);
+            List<Field> fields = owned.stream().map(OwnedField::field).toList();
+            shape.complete(members, match.maker(fields));
+            if (!fields.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()))) {
+                shape.beMutable();
+            }
+        } catch (InaccessibleObjectException e) {
+            return closed(raw, place);
+        }
+        return shape;
+    }
+
     Shape<?> ofObject(Resolved type, Place place) {
+        if (needsArguments(type.raw())) {
+            RecordShape shape = new RecordShape(type.raw());
+            builder.share(type, shape);
+            return construct(type, place, shape);
+        }
         ObjectShape shape = new ObjectShape(type.raw());
         builder.share(type, shape);
         return fill(type, place, shape);
@@ -85,6 +140,18 @@ final class ClassShapes {
             }
             // The JVM promises no order of fields; this one is the same everywhere.
             members.sort(Comparator.comparing(Members.Member::name));
+            checkDistinct(raw, members, place);
+            checkNames(raw, members, place);
+            members.sort(Comparator.comparing(member -> member.names().stored()));
+            shape.complete(members, Access.maker(constructor));
+        } catch (InaccessibleObjectException e) {
+            return closed(raw, place);
+        }
+        return shape;
+    }
+
+    /** Reports hidden fields, which are adjacent in the sorted members. */
+    private void checkDistinct(Class<?> raw, List<Members.Member> members, Place place) {
             for (int i = 1; i < members.size(); i++) {
                 if (members.get(i).name().equals(members.get(i - 1).name())) {
                     builder.problem(
@@ -95,13 +162,6 @@ final class ClassShapes {
                             "Rename one");
                 }
             }
-            checkNames(raw, members, place);
-            members.sort(Comparator.comparing(member -> member.names().stored()));
-            shape.complete(members, Access.maker(constructor));
-        } catch (InaccessibleObjectException e) {
-            return closed(raw, place);
-        }
-        return shape;
     }
 
     private void checkNames(Class<?> raw, List<Members.Member> members, Place place) {
@@ -139,7 +199,7 @@ final class ClassShapes {
     private void collect(Resolved parent, Place place, Map<Class<?>, Shape<Object>> variants) {
         if (!Modifier.isAbstract(parent.raw().getModifiers())) {
             // Not under the name of the type: whoever refers to the type means the sum.
-            variants.put(parent.raw(), fill(parent, place, new ObjectShape(parent.raw())));
+            variants.put(parent.raw(), needsArguments(parent.raw()) ? construct(parent, place, new RecordShape(parent.raw())) : fill(parent, place, new ObjectShape(parent.raw())));
         }
         for (Class<?> permitted : parent.raw().getPermittedSubclasses()) {
             if (variants.containsKey(permitted)) {

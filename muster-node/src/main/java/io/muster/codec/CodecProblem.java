@@ -1,5 +1,8 @@
 package io.muster.codec;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * A reason why no codec can be built for a type.
  *
@@ -24,8 +27,11 @@ public record CodecProblem(Kind kind, String path, String reason, String advice)
         NO_CONSTRUCTOR
     }
 
-    NotEncodableException exception() {
-        return new NotEncodableException(path, reason, advice);
+    /** Returns an exception for the first problem, whose message goes on with the others, one to a line. */
+    static NotEncodableException exception(List<CodecProblem> problems) {
+        CodecProblem first = problems.getFirst();
+        String others = problems.stream().skip(1).map(problem -> "\n" + problem).collect(Collectors.joining());
+        return new NotEncodableException(first.path, first.reason, first.advice + others);
     }
 
     @Override

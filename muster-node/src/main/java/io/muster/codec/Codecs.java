@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.MusterConfig;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds codecs from generic signatures, and reports each unsupported type with the path to it.
@@ -21,6 +24,8 @@ import java.util.function.Predicate;
 public final class Codecs {
     private final Map<Class<?>, Shape<Object>> foreign = new HashMap<>();
     private final Map<Resolved, Shape<?>> known = new HashMap<>();
+    private final @Nullable JsonTypes json;
+    private @Nullable Codecs ofExceptions;
 
     /** With the {@link ValueCodec}s that the context class loader finds. */
     public Codecs() {
@@ -33,12 +38,30 @@ public final class Codecs {
      * @param valueCodecs one per type
      */
     public Codecs(Iterable<? extends ValueCodec<?>> valueCodecs) {
+        json = new JsonTypes();
         for (ValueCodec<?> codec : valueCodecs) {
             Shape<Object> other = foreign.put(codec.type(), ValueCodecShape.of(codec));
             if (other != null) {
                 throw new IllegalArgumentException(
                         "two value codecs for " + codec.type().getName() + ", one is " + codec + "; remove one");
             }
+        }
+    }
+
+    private Codecs(Map<Class<?>, Shape<Object>> foreign) {
+        this.foreign.putAll(foreign);
+        json = null;
+    }
+
+    /**
+     * Makes all codecs that this JVM builds from now on store the classes of {@code muster.codec.json-types} as JSON.
+     *
+     * @param config the configuration of a node
+     */
+    public static void configure(MusterConfig config) {
+        String names = config.beans().get("muster.codec.json-types");
+        if (names != null) {
+            JsonTypes.configure(Stream.of(names.split(",", -1)).map(String::strip).toList());
         }
     }
 
@@ -56,14 +79,14 @@ public final class Codecs {
      * @param type the type from a generic signature
      * @param where how to call the place of the type in messages, for example {@code Stock.receive: parameter order}
      * @param <T> the type
-     * @throws NotEncodableException with the first of {@link #problems}
+     * @throws NotEncodableException with all {@link #problems}
      */
     @SuppressWarnings("unchecked")
     public <T> TypeCodec<T> of(Type type, String where) {
         List<CodecProblem> problems = new ArrayList<>();
         Shape<Object> shape = shape(type, where, problems);
         if (!problems.isEmpty()) {
-            throw problems.get(0).exception();
+            throw CodecProblem.exception(problems);
         }
         return new TypeCodec<>(type, where, (Shape<T>) shape);
     }
@@ -89,7 +112,7 @@ public final class Codecs {
     }
 
     ShapeBuilder builder() {
-        return new ShapeBuilder(known, foreign);
+        return new ShapeBuilder(known, foreign, json);
     }
 
     /** Shares what a builder made if all of it is sound, and reports what is not. */
@@ -106,7 +129,7 @@ public final class Codecs {
      * @param types their generic types
      * @param names their names, for messages
      * @param where the method, for example {@code Stock.receive}
-     * @throws NotEncodableException with the first problem of the first parameter that has one
+     * @throws NotEncodableException with the problems of all parameters
      */
     public ArgumentsCodec arguments(Type[] types, String[] names, String where) {
         return arguments(types, names, where, new BitSet());
@@ -130,8 +153,13 @@ public final class Codecs {
 
     private ArgumentsCodec arguments(Type[] types, String[] names, String where, BitSet sensitive) {
         List<TypeCodec<Object>> parameters = new ArrayList<>();
+        List<CodecProblem> problems = new ArrayList<>();
         for (int i = 0; i < types.length; i++) {
-            parameters.add(of(types[i], where + ": parameter " + names[i]));
+            String path = where + ": parameter " + names[i];
+            parameters.add(new TypeCodec<>(types[i], path, shape(types[i], path, problems)));
+        }
+        if (!problems.isEmpty()) {
+            throw CodecProblem.exception(problems);
         }
         return new ArgumentsCodec(where, parameters, List.of(names), sensitive);
     }
@@ -139,11 +167,18 @@ public final class Codecs {
     /**
      * The codec of what a method may throw. Never fails: what cannot be rebuilt is in {@link FailureCodec#problems}.
      *
+     * <p>An exception is the replicated result of a write, and one with an unsupported field is stored as text. So that
+     * all releases store the same bytes, exceptions do not get the JSON types, matching constructors, {@code URI},
+     * {@code Currency}, {@code Locale} and {@code Date}.
+     *
      * @param declared the method's exception types, and other types that it is known to throw
      * @param where the method, for example {@code Stock.reserve}
      */
     public FailureCodec failures(List<Class<?>> declared, String where) {
-        return FailureCodec.build(this, declared, where);
+        if (ofExceptions == null) {
+            ofExceptions = new Codecs(foreign);
+        }
+        return FailureCodec.build(ofExceptions, declared, where);
     }
 
     /**

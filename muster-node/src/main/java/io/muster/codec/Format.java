@@ -4,6 +4,8 @@ package io.muster.codec;
 enum Format {
     BOOLEAN,
     INTEGER,
+    /** An integer of 64 bits. */
+    LONG,
     FLOAT,
     DOUBLE,
     STRING,
@@ -25,7 +27,8 @@ enum Format {
             case 0xc4, 0xc5, 0xc6 -> BINARY;
             case 0xca -> FLOAT;
             case 0xcb -> DOUBLE;
-            case 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd1, 0xd2, 0xd3 -> INTEGER;
+            case 0xcc, 0xcd, 0xce, 0xd0, 0xd1, 0xd2 -> INTEGER;
+            case 0xcf, 0xd3 -> LONG;
             case 0xd9, 0xda, 0xdb -> STRING;
             case 0xdc, 0xdd -> ARRAY;
             case 0xde, 0xdf -> MAP;

@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import java.lang.reflect.Array;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -59,6 +60,8 @@ final class JsonInput {
                 yield made;
             }
             case MapShape map -> entries(map, tree, path);
+            case JsonShape json -> checked(path, () -> json.value(tree));
+            case JsonLikeShape any -> withDoubles(tree);
             case ValueCodecShape foreign -> {
                 if (!(tree instanceof String text)) {
                     throw expected(path, "a string with the bytes of its ValueCodec", tree);
@@ -67,6 +70,21 @@ final class JsonInput {
             }
             default -> throw new IllegalArgumentException(path + ": this type has no JSON form");
         };
+    }
+
+    /** Gives fractions the class that JSON libraries put into a map, unless that would change the number. */
+    private static @Nullable Object withDoubles(@Nullable Object tree) {
+        if (tree instanceof Map<?, ?> map) {
+            Map<Object, @Nullable Object> members = new LinkedHashMap<>();
+            map.forEach((name, value) -> members.put(name, withDoubles(value)));
+            return members;
+        }
+        if (tree instanceof List<?> list) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            list.forEach(element -> elements.add(withDoubles(element)));
+            return elements;
+        }
+        return tree instanceof BigDecimal number && JsonLibraries.fitsDoubles(number) ? (Object) number.doubleValue() : tree;
     }
 
     private static Object scalar(Scalar<?> shape, @Nullable Object tree, String path) {

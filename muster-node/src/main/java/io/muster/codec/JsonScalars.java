@@ -2,6 +2,7 @@ package io.muster.codec;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -18,7 +19,10 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.Currency;
+import java.util.Date;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -47,6 +51,10 @@ final class JsonScalars {
         add(BitSet.class, "Base64 text", text -> BitSet.valueOf(Base64.getDecoder().decode(text)));
         like(UUID.class, "123e4567-e89b-12d3-a456-426614174000", UUID::fromString);
         like(Instant.class, "2030-01-31T12:00:00Z", text -> OffsetDateTime.parse(text).toInstant());
+        like(Date.class, "2030-01-31T12:00:00Z", text -> Date.from(OffsetDateTime.parse(text).toInstant()));
+        like(URI.class, "https://example.org/a", URI::create);
+        like(Currency.class, "EUR", text -> Currency.getInstance(text.toUpperCase(Locale.ROOT)));
+        like(Locale.class, "en-US", text -> new Locale.Builder().setLanguageTag(text.replace('_', '-')).build());
         like(Duration.class, "PT1H30M", Duration::parse);
         like(Period.class, "P1M2D", Period::parse);
         like(LocalDate.class, "2030-01-31", LocalDate::parse);
@@ -112,6 +120,8 @@ final class JsonScalars {
             case Number number -> number;
             case Boolean flag -> flag;
             case Enum<?> constant -> constant.name();
+            case Date date -> TextScalars.instant(date).toString();
+            case Locale locale -> locale.toLanguageTag();
             case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
             case BitSet bits -> Base64.getEncoder().encodeToString(bits.toByteArray());
             default -> value.toString();

@@ -79,10 +79,32 @@ final class JsonView {
             }
             case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, hidden);
             case MapShape map -> entries(map, (Map<?, ?>) value, hidden);
+            case JsonShape json -> masked(json.tree(value), new Masks(json.members().sensitive()), hidden);
+            case JsonLikeShape any -> masked(value, Masks.NONE, hidden);
             case ValueCodecShape foreign ->
                 leaf(value, UntypedJson.text(foreign.codec().encode(value)), hidden);
             default -> leaf(value, JsonScalars.show(value), hidden);
         };
+    }
+
+    /** Masks a tree whose objects have no known class, by the descriptions of its own type and the given ones. */
+    private @Nullable Object masked(@Nullable Object tree, Masks own, boolean hidden) {
+        Object shown = tree;
+        if (tree instanceof Map<?, ?> map) {
+            List<String> names = map.keySet().stream().map(String::valueOf).toList();
+            Set<String> hide = new HashSet<>(own.hidden(null, names));
+            hide.addAll(masks.hidden(null, names));
+            Map<String, @Nullable Object> members = new LinkedHashMap<>();
+            names.forEach(name -> members.put(name, masked(map.get(name), own, hidden || hide.contains(name))));
+            shown = members;
+        } else if (tree instanceof List<?> list) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            list.forEach(element -> elements.add(masked(element, own, hidden)));
+            shown = elements;
+        } else if (tree != null) {
+            shown = leaf(tree, tree, hidden);
+        }
+        return hidden ? Masks.HIDDEN : shown;
     }
 
     private Object leaf(Object value, Object shown, boolean hidden) {

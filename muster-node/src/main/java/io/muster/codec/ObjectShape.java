@@ -43,7 +43,7 @@ final class ObjectShape implements Shape<Object> {
     }
 
     /** A subclass would arrive as its parent, without a word: generated proxies are caught here too. */
-    private void checkClass(Object value) {
+    static void checkClass(Class<?> type, Object value) {
         if (value.getClass() != type) {
             throw new NotEncodableException(
                     "",
@@ -54,7 +54,7 @@ final class ObjectShape implements Shape<Object> {
 
     @Override
     public void write(Packer out, Object value) {
-        checkClass(value);
+        checkClass(type, value);
         members.write(out, value, out.exact() || needsSample(out, value) ? sample() : null);
     }
 
@@ -105,7 +105,7 @@ final class ObjectShape implements Shape<Object> {
 
     @Override
     public long digest(Object value, int depth) {
-        checkClass(value);
+        checkClass(type, value);
         return members.digest(value, depth);
     }
 }

@@ -6,19 +6,25 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a record by component name. Decoding calls the canonical constructor, so its validation applies. */
+/**
+ * Encodes a record, or a class with a {@link MatchingConstructor}, by member name. Decoding calls the constructor, so
+ * its validation applies.
+ */
 final class RecordShape implements Shape<Object> {
+    private final Class<?> type;
     private final String name;
     private final RemovedMembers removed;
     private final BitSet added = new BitSet();
+    private boolean mutable;
     private Members members;
     private Access.Maker maker;
 
     /** Incomplete until {@link #complete}: a recursive type refers to itself. */
     RecordShape(Class<?> type) {
+        this.type = type;
         name = type.getSimpleName();
         removed = new RemovedMembers(type);
-        RecordComponent[] components = type.getRecordComponents();
+        RecordComponent[] components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
         for (int i = 0; i < components.length; i++) {
             added.set(i, components[i].isAnnotationPresent(Added.class));
         }
@@ -33,6 +39,11 @@ final class RecordShape implements Shape<Object> {
         maker = canonical;
     }
 
+    /** Notes that the class has a field that is not final. */
+    void beMutable() {
+        mutable = true;
+    }
+
     Members members() {
         return members;
     }
@@ -41,8 +52,16 @@ final class RecordShape implements Shape<Object> {
         return maker.make(values);
     }
 
+    private void checkClass(Object value) {
+        // For a record, a value of another class keeps failing with the cast, whose message results may have stored.
+        if (value.getClass() != type && !type.isRecord()) {
+            ObjectShape.checkClass(type, value);
+        }
+    }
+
     @Override
     public void write(Packer out, Object value) {
+        checkClass(value);
         members.write(out, value, null);
     }
 
@@ -53,17 +72,23 @@ final class RecordShape implements Shape<Object> {
         try {
             return maker.make(values);
         } catch (RuntimeException e) {
-            throw new MalformedValueException(position, "rejected by the constructor of " + name + ": " + e, e);
+            // The exception may quote a sensitive value.
+            boolean open = SensitiveMembers.of(this).isEmpty();
+            throw new MalformedValueException(
+                    position,
+                    "rejected by the constructor of " + name + ": " + (open ? e : e.getClass().getName()),
+                    open ? e : null);
         }
     }
 
     @Override
     public long digest(Object value, int depth) {
+        checkClass(value);
         return members.digest(value, depth);
     }
 
     @Override
     public boolean immutable(Set<Shape<?>> seen) {
-        return !seen.add(this) || members.immutable(seen);
+        return !mutable && (!seen.add(this) || members.immutable(seen));
     }
 }

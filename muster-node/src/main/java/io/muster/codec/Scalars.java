@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The shapes of primitives, wrappers, strings, byte arrays and big numbers. {@link TimeScalars} covers java.time. */
@@ -38,12 +39,11 @@ final class Scalars {
         if (zero != null) {
             return zero.getClass();
         }
-        for (Map.Entry<Class<?>, Shape<?>> entry : TABLE.entrySet()) {
-            if (entry.getValue().equals(shape)) {
-                return entry.getKey();
-            }
-        }
-        throw new IllegalArgumentException("the shape is not in the table");
+        return Stream.concat(TABLE.entrySet().stream(), TextScalars.TABLE.entrySet().stream())
+                .filter(entry -> entry.getValue().equals(shape))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
     }
 
     private static Map<Class<?>, Shape<?>> table() {

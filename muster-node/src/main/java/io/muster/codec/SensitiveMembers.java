@@ -38,6 +38,7 @@ final class SensitiveMembers {
                 visit(map.key());
                 visit(map.inner());
             }
+            case JsonShape json -> found.addAll(json.members().sensitive());
             default -> {}
         }
     }

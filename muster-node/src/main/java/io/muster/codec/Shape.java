@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *  sealed interface, abstract class         [str simple name, value]
  *  array, collection                        [value, ...]
  *  map                                      {key: value, ...}
+ *  URI, Currency, Locale                    str
+ *  Date                                     as Instant
+ *  JSON types, Object in a map              see {@link JsonLikeShape}
  *  a ValueCodec's type                      bin
  * </pre>
  *

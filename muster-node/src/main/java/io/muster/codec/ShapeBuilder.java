@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import io.muster.StoredAsJson;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -25,7 +27,7 @@ final class ShapeBuilder {
     private static final int PROBLEMS_MAX = 1_000;
     private static final List<Class<?>> OPTIONALS =
             List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
-    private static final String CLOSE_IT = "Declare a record, an enum, a sealed interface or a final class instead";
+    private static final String CLOSE_IT = "Declare a record, an enum, a sealed interface or a final class instead, or " + UnsupportedTypes.WAYS_OUT;
 
     /** Stands where a problem was found, so that the search goes on. */
     private static final Shape<Object> BROKEN = Scalars.NOTHING;
@@ -38,9 +40,32 @@ final class ShapeBuilder {
     private final ClassShapes classes = new ClassShapes(this);
     private final List<CodecProblem> problems = new ArrayList<>();
 
-    ShapeBuilder(Map<Resolved, Shape<?>> known, Map<Class<?>, Shape<Object>> foreign) {
+    /** Null for the fields of exceptions; see {@link Codecs#failures}. */
+    private final @Nullable JsonTypes json;
+
+    ShapeBuilder(Map<Resolved, Shape<?>> known, Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
+        this.json = json;
         this.known = known;
         this.foreign = foreign;
+    }
+
+    /** Returns whether all types of the manual's table are accepted, or only those that exceptions may hold. */
+    boolean allTypes() {
+        return json != null;
+    }
+
+    /** The shape of a field or component with {@link StoredAsJson}; null for any other. */
+    @Nullable
+    Shape<Object> jsonShape(AnnotatedElement member, Type type, Resolved owner, String path) {
+        if (json == null || !member.isAnnotationPresent(StoredAsJson.class)) {
+            return null;
+        }
+        try {
+            Resolved resolved = Resolved.of(type, owner.scope());
+            return json.shape(resolved, new Place(path, resolved.toString()), this);
+        } catch (Resolved.OpenTypeException reportedByTheUsualPath) {
+            return null;
+        }
     }
 
     List<CodecProblem> problems() {
@@ -142,6 +167,13 @@ final class ShapeBuilder {
     @SuppressWarnings({"unchecked", "rawtypes"})
     private Shape<?> compose(Resolved type, Place place) {
         Class<?> raw = type.raw();
+        if (json != null) {
+            JpaEntities.check(raw, place);
+            Shape<?> shape = JsonTypes.covers(raw) ? json.shape(type, place, this) : TextScalars.TABLE.get(raw);
+            if (shape != null) {
+                return shape;
+            }
+        }
         if (raw.isArray()) {
             return new ArrayShape(raw.getComponentType(), argument(type, 0, place));
         }
@@ -181,7 +213,12 @@ final class ShapeBuilder {
     }
 
     private Shape<?> map(Containers.Kind<Map<Object, Object>> kind, Resolved type, Place place) {
-        return new MapShape(type.raw(), kind, argument(type, 0, place), argument(type, 1, place));
+        boolean jsonLike = allTypes()
+                && type.arguments().get(0).raw() == String.class
+                && type.arguments().get(1).raw() == Object.class
+                && !foreign.containsKey(Object.class);
+        return new MapShape(
+                type.raw(), kind, argument(type, 0, place), jsonLike ? JsonLikeShape.INSTANCE : argument(type, 1, place));
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})

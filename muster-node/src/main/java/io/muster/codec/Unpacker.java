@@ -153,6 +153,11 @@ public final class Unpacker {
         return Format.of(bytes[at + offset] & 0xff);
     }
 
+    /** Returns whether an array of two elements is next. */
+    boolean pairIsNext() {
+        return has(1) && bytes[at] == (byte) 0x92;
+    }
+
     /** Reads a boolean. */
     public boolean bool() {
         int format = next();

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The types that are deliberately unsupported, each with a recommended alternative. */
 final class UnsupportedTypes {
+    /** The end of the advice for a type that the application can keep. */
+    static final String WAYS_OUT = "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the table of types and examples";
+
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
 
     private UnsupportedTypes() {}
@@ -47,7 +50,7 @@ final class UnsupportedTypes {
                     type.getSimpleName() + " is open: any class may implement it",
                     "Declare a concrete type or a sealed one");
         }
-        return closed(type, "Use a type of the table in the codec's documentation, or register a ValueCodec");
+        return closed(type, "Use another type, or " + WAYS_OUT);
     }
 
     private static Refusal closed(Class<?> type, String advice) {

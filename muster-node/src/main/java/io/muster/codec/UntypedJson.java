@@ -66,7 +66,7 @@ public final class UntypedJson {
             Object tree = reader.get();
             in.finish();
             return JsonText.write(tree);
-        } catch (MalformedValueException e) {
+        } catch (MalformedValueException | NumberFormatException e) {
             return JsonText.write("(" + size + " unreadable bytes)");
         }
     }
@@ -84,12 +84,12 @@ public final class UntypedJson {
     }
 
     private @Nullable Object value() {
-        if (in.nil()) {
+        if (in.nil() || JsonLikeShape.readsNull(in)) {
             return null;
         }
         return switch (in.peek(0)) {
             case BOOLEAN -> in.bool();
-            case INTEGER -> in.integer();
+            case INTEGER, LONG -> in.integer();
             case FLOAT -> in.float32();
             case DOUBLE -> in.float64();
             case STRING -> in.string();
@@ -101,6 +101,10 @@ public final class UntypedJson {
     }
 
     private @Nullable Object array() {
+        BigInteger integer = JsonLikeShape.readBigInteger(in);
+        if (integer != null) {
+            return integer;
+        }
         int count = in.array();
         List<@Nullable Object> values = new ArrayList<>();
         byte[] first = count == 2 && in.peek(0) == Format.BINARY ? in.binary() : null;

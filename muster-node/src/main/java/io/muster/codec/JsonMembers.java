@@ -1,0 +1,148 @@
+package io.muster.codec;
+
+import io.muster.Sensitive;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the fields of a class say about the members of its JSON: which are sensitive, and which hold a set without an
+ * order. The JSON library decides the structure, so members are recognized by name, at any depth.
+ */
+final class JsonMembers {
+    private static final Set<String> NAMING = Set.of("JsonProperty", "JsonbProperty", "JsonGetter");
+    private static final Set<String> SUBTYPES = Set.of("JsonSubTypes", "JsonbTypeInfo");
+
+    private final Set<Class<?>> seen = new HashSet<>();
+    private final Set<String> sensitive = new HashSet<>();
+    private final Set<String> sets = new HashSet<>();
+    private final Set<String> others = new HashSet<>();
+    private final boolean isSet;
+    private boolean usesJsonb;
+
+    JsonMembers(Type type) {
+        visit(type);
+        isSet = isUnordered(TypeVariables.erasure(type));
+        sets.removeAll(others);
+    }
+
+    /** Returns the descriptions of the sensitive members; see {@link Masks}. */
+    Set<String> sensitive() {
+        return sensitive;
+    }
+
+    /** Returns whether the value itself is a set without an order. */
+    boolean isSet() {
+        return isSet;
+    }
+
+    boolean holdsSet(String name) {
+        return !sets.isEmpty() && sets.contains(Masks.hash(name));
+    }
+
+    /** Returns whether one of the classes has an annotation of JSON-B. */
+    boolean usesJsonb() {
+        return usesJsonb;
+    }
+
+    private static boolean isUnordered(Class<?> type) {
+        return type == Set.class || type == HashSet.class;
+    }
+
+    private void visit(@Nullable Type type) {
+        switch (type) {
+            case Class<?> plain when plain.isArray() -> visit(plain.getComponentType());
+            case Class<?> plain when !UnsupportedTypes.isPlatform(plain) && seen.add(plain) -> visitClass(plain);
+            case ParameterizedType generic -> {
+                visit(generic.getRawType());
+                Stream.of(generic.getActualTypeArguments()).forEach(this::visit);
+            }
+            case GenericArrayType array -> visit(array.getGenericComponentType());
+            case WildcardType wildcard -> visit(wildcard.getUpperBounds()[0]);
+            case null, default -> {}
+        }
+    }
+
+    private void visitClass(Class<?> type) {
+        Stream.<AnnotatedElement[]>of(
+                        new AnnotatedElement[] {type},
+                        type.getDeclaredFields(),
+                        type.getDeclaredMethods(),
+                        type.getDeclaredConstructors())
+                .flatMap(Stream::of)
+                .flatMap(element -> Stream.of(element.getAnnotations()))
+                .forEach(this::visitAnnotation);
+        for (Field field : type.getDeclaredFields()) {
+            if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
+                for (String name : names(field)) {
+                    (isUnordered(field.getType()) ? sets : others).add(Masks.hash(name));
+                    if (field.isAnnotationPresent(Sensitive.class)) {
+                        sensitive.add(Masks.ofMember(type.getSimpleName(), name, List.of()));
+                    }
+                }
+                visit(field.getGenericType());
+            }
+        }
+        visit(type.getGenericSuperclass());
+        if (type.isSealed()) {
+            Stream.of(type.getPermittedSubclasses()).forEach(this::visit);
+        }
+    }
+
+    private void visitAnnotation(Annotation annotation) {
+        usesJsonb |= annotation.annotationType().getName().startsWith("jakarta.json.bind.");
+        if (SUBTYPES.contains(annotation.annotationType().getSimpleName())
+                && attribute(annotation, "value") instanceof Annotation[] subtypes) {
+            for (Annotation subtype : subtypes) {
+                Object named = attribute(subtype, "type");
+                if ((named != null ? named : attribute(subtype, "value")) instanceof Class<?> type) {
+                    visit(type);
+                }
+            }
+        }
+    }
+
+    /** Returns the name of a field, and the names that annotations on it or on its getter give it. */
+    private static List<String> names(Field field) {
+        List<String> names = new ArrayList<>(List.of(field.getName()));
+        Stream<Method> getters = Stream.of(field.getDeclaringClass().getDeclaredMethods())
+                .filter(method -> Stream.of("", "get", "is")
+                        .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.getName())));
+        Stream.<AnnotatedElement>concat(Stream.of(field), getters)
+                .map(JsonMembers::givenName)
+                .filter(name -> !name.isEmpty())
+                .forEach(names::add);
+        return names;
+    }
+
+    /** Returns the name that an annotation of Jackson or JSON-B gives an element, or the empty string. */
+    static String givenName(AnnotatedElement element) {
+        for (Annotation annotation : element.getAnnotations()) {
+            if (NAMING.contains(annotation.annotationType().getSimpleName())
+                    && attribute(annotation, "value") instanceof String name) {
+                return name;
+            }
+        }
+        return "";
+    }
+
+    private static @Nullable Object attribute(Annotation annotation, String name) {
+        try {
+            return annotation.annotationType().getMethod(name).invoke(annotation);
+        } catch (ReflectiveOperationException absent) {
+            return null;
+        }
+    }
+}

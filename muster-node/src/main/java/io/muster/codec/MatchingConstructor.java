@@ -1,0 +1,87 @@
+package io.muster.codec;
+
+import io.muster.Sensitive;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The constructor that takes all fields of a class.
+ *
+ * @param constructor the constructor
+ * @param fields for each parameter, the field that it stands for
+ */
+record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
+    /** Returns the matching constructor, or null. Of several, every JVM chooses the same. */
+    static @Nullable MatchingConstructor find(Class<?> type, List<Field> fields) {
+        return Stream.of(type.getDeclaredConstructors())
+                .filter(constructor -> !constructor.isSynthetic() && constructor.getParameterCount() == fields.size())
+                .sorted(Comparator.comparing(Constructor::toString))
+                .map(constructor -> match(constructor, fields))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Parameters match by name where the class file has names, and else by type, in the order of declaration. */
+    private static @Nullable MatchingConstructor match(Constructor<?> constructor, List<Field> fields) {
+        List<Field> left = new ArrayList<>(fields);
+        Parameter[] parameters = constructor.getParameters();
+        Map<Integer, Field> matched = new TreeMap<>();
+        for (boolean byName : new boolean[] {true, false}) {
+            for (int i = 0; i < parameters.length; i++) {
+                for (int f = 0; f < left.size() && !matched.containsKey(i); f++) {
+                    if (fits(parameters[i], left.get(f), byName)) {
+                        matched.put(i, left.remove(f));
+                    }
+                }
+            }
+        }
+        return left.isEmpty() ? new MatchingConstructor(constructor, List.copyOf(matched.values())) : null;
+    }
+
+    private static boolean fits(Parameter parameter, Field field, boolean byName) {
+        return byName
+                ? parameter.getType().isAssignableFrom(field.getType())
+                        && (parameter.getName().equals(field.getName())
+                                || JsonMembers.givenName(parameter).equals(field.getName()))
+                : parameter.getType() == field.getType();
+    }
+
+    boolean isSensitive(Field field) {
+        return field.isAnnotationPresent(Sensitive.class)
+                || constructor.getParameters()[fields.indexOf(field)].isAnnotationPresent(Sensitive.class);
+    }
+
+    /**
+     * Returns a maker that takes the values of {@code order}. A field that the constructor has given another value is
+     * then set, so that a constructor that converts its arguments cannot change a value at each decoding.
+     */
+    Access.Maker maker(List<Field> order) {
+        Access.Maker make = Access.maker(constructor);
+        int[] sources = fields.stream().mapToInt(order::indexOf).toArray();
+        List<Access.Getter> getters = order.stream().map(Access::getter).toList();
+        List<Access.Setter> setters = order.stream().map(Access::setter).toList();
+        return values -> {
+            @Nullable Object[] arguments = new @Nullable Object[sources.length];
+            for (int i = 0; i < sources.length; i++) {
+                arguments[i] = values[sources[i]];
+            }
+            Object made = make.make(arguments);
+            for (int i = 0; i < values.length; i++) {
+                if (!Objects.deepEquals(getters.get(i).get(made), values[i])) {
+                    setters.get(i).set(made, values[i]);
+                }
+            }
+            return made;
+        };
+    }
+}
