@@ -345,7 +345,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
             assertEquals(255, WorkflowIds.bytes(found.run().getWorkflowId()).length);
             Bytes input = executions.firstInput(found).orElseThrow();
             var origin = new Stored.Origin(
-                    UUID.randomUUID().toString(), 0, 1, found.origin().inputHash(), 0);
+                    UUID.randomUUID().toString(), 0, 1, found.origin().inputHash(), 0, null);
             var asReleased = StartWorkflowExecutionRequest.newBuilder()
                     .setNamespace(raw.namespace())
                     .setRequestId(origin.runId())
