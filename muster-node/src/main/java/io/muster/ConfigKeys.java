@@ -115,7 +115,7 @@ public final class ConfigKeys {
             "muster.preset",
             Default.of("production"),
             "Selects the defaults of unset keys. A preset changes only values, never behaviour."
- + " Under `@QuarkusTest` and `@HelidonTest` the default is `testing`.",
+                    + " Under `@QuarkusTest` and `@HelidonTest` the default is `testing`.",
             "development",
             "testing",
             "production");

@@ -350,8 +350,12 @@ final class ConfigReader {
         String jsonTypes = values.set(CheckKeys.JSON_TYPES);
         if (jsonTypes != null) {
             beans.put(CheckKeys.JSON_TYPES.name(), jsonTypes);
-            if (!Stream.of(jsonTypes.split(",", -1)).allMatch(name -> name.strip().matches("[\\p{L}\\d_$.]+"))) {
-                values.error(1502, CheckKeys.JSON_TYPES, "is not a list of classes. Give full class names, separated by commas");
+            if (!Stream.of(jsonTypes.split(",", -1))
+                    .allMatch(name -> name.strip().matches("[\\p{L}\\d_$.]+"))) {
+                values.error(
+                        1502,
+                        CheckKeys.JSON_TYPES,
+                        "is not a list of classes. Give full class names, separated by commas");
             }
         }
         for (ConfigKeys.Key key : ConfigKeys.extra()) {

@@ -250,7 +250,9 @@ public final class ReplicatedState {
         }
         // From here on it is certain that this command was never applied under its id.
         Envelope.Key key = command.key();
-        byte[] hash = key == null ? NO_HASH : IdempotencyKeys.hash(command.bulk() ? command.bytes() : handler.identity(command.bytes()));
+        byte[] hash = key == null
+                ? NO_HASH
+                : IdempotencyKeys.hash(command.bulk() ? command.bytes() : handler.identity(command.bytes()));
         Stored byKey = key == null ? null : keyAnswer(entry, key, hash);
         if (byKey != null) {
             sessions.keep(session, sequence, byKey);

@@ -39,10 +39,11 @@ final class ClassShapes {
                 String path = place.into(raw.getSimpleName() + "." + component.getName(), "")
                         .path();
                 members.add(new Members.Member(
-                        Names.of(component.getName(), component),
-                        Access.getter(component.getAccessor()),
-                        null,
-                        argument(component, component.getGenericType(), type, path)).sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
+                                Names.of(component.getName(), component),
+                                Access.getter(component.getAccessor()),
+                                null,
+                                argument(component, component.getGenericType(), type, path))
+                        .sensitiveIf(component.isAnnotationPresent(Sensitive.class)));
             }
             checkNames(raw, members, place);
             Class<?>[] parameters =
@@ -66,21 +67,27 @@ final class ClassShapes {
     private boolean needsArguments(Class<?> raw) {
         return builder.allTypes()
                 && (raw.getEnclosingClass() == null || Modifier.isStatic(raw.getModifiers()))
-                && Stream.of(raw.getDeclaredConstructors()).allMatch(constructor -> constructor.getParameterCount() > 0);
+                && Stream.of(raw.getDeclaredConstructors())
+                        .allMatch(constructor -> constructor.getParameterCount() > 0);
     }
 
     /** Builds a class like a record, through the constructor that takes all its fields. */
     private Shape<Object> construct(Resolved type, Place place, RecordShape shape) {
         Class<?> raw = type.raw();
         List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, f -> true, builder));
-        MatchingConstructor match =
-                MatchingConstructor.find(raw, owned.stream().map(OwnedField::field).toList());
-        owned.sort(Comparator.comparing(each -> Names.of(each.field().getName(), each.field()).stored()));
+        MatchingConstructor match = MatchingConstructor.find(
+                raw, owned.stream().map(OwnedField::field).toList());
+        owned.sort(Comparator.comparing(
+                each -> Names.of(each.field().getName(), each.field()).stored()));
         try {
             List<Members.Member> members = new ArrayList<>();
             for (OwnedField each : owned) {
                 Field field = each.field();
-                Shape<Object> inner = argument(field, field.getGenericType(), each.owner(), each.place(place).path());
+                Shape<Object> inner = argument(
+                        field,
+                        field.getGenericType(),
+                        each.owner(),
+                        each.place(place).path());
                 members.add(new Members.Member(Names.of(field.getName(), field), Access.getter(field), null, inner)
                         .sensitiveIf(match != null && match.isSensitive(field)));
             }
@@ -88,7 +95,8 @@ final class ClassShapes {
                 return builder.problem(
                         CodecProblem.Kind.NO_CONSTRUCTOR,
                         place,
-                        raw.getSimpleName() + " has no constructor without parameters, and none that takes exactly its fields",
+                        raw.getSimpleName()
+                                + " has no constructor without parameters, and none that takes exactly its fields",
                         "Add one (it may be private), make it a record, or " + UnsupportedTypes.WAYS_OUT);
             }
             checkDistinct(raw, members, place);
@@ -133,10 +141,11 @@ final class ClassShapes {
             for (OwnedField owned : OwnedField.of(type, place, f -> true, builder)) {
                 Field field = owned.field();
                 members.add(new Members.Member(
-                        Names.of(field.getName(), field),
-                        Access.getter(field),
-                        Access.setter(field),
-                        owned.shape(builder, place)).sensitiveIf(field.isAnnotationPresent(Sensitive.class)));
+                                Names.of(field.getName(), field),
+                                Access.getter(field),
+                                Access.setter(field),
+                                owned.shape(builder, place))
+                        .sensitiveIf(field.isAnnotationPresent(Sensitive.class)));
             }
             // The JVM promises no order of fields; this one is the same everywhere.
             members.sort(Comparator.comparing(Members.Member::name));
@@ -152,16 +161,15 @@ final class ClassShapes {
 
     /** Reports hidden fields, which are adjacent in the sorted members. */
     private void checkDistinct(Class<?> raw, List<Members.Member> members, Place place) {
-            for (int i = 1; i < members.size(); i++) {
-                if (members.get(i).name().equals(members.get(i - 1).name())) {
-                    builder.problem(
-                            CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
-                            place,
-                            "two fields " + members.get(i).name() + " in " + raw.getSimpleName()
-                                    + " and its superclasses",
-                            "Rename one");
-                }
+        for (int i = 1; i < members.size(); i++) {
+            if (members.get(i).name().equals(members.get(i - 1).name())) {
+                builder.problem(
+                        CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
+                        place,
+                        "two fields " + members.get(i).name() + " in " + raw.getSimpleName() + " and its superclasses",
+                        "Rename one");
             }
+        }
     }
 
     private void checkNames(Class<?> raw, List<Members.Member> members, Place place) {
@@ -199,7 +207,11 @@ final class ClassShapes {
     private void collect(Resolved parent, Place place, Map<Class<?>, Shape<Object>> variants) {
         if (!Modifier.isAbstract(parent.raw().getModifiers())) {
             // Not under the name of the type: whoever refers to the type means the sum.
-            variants.put(parent.raw(), needsArguments(parent.raw()) ? construct(parent, place, new RecordShape(parent.raw())) : fill(parent, place, new ObjectShape(parent.raw())));
+            variants.put(
+                    parent.raw(),
+                    needsArguments(parent.raw())
+                            ? construct(parent, place, new RecordShape(parent.raw()))
+                            : fill(parent, place, new ObjectShape(parent.raw())));
         }
         for (Class<?> permitted : parent.raw().getPermittedSubclasses()) {
             if (variants.containsKey(permitted)) {

@@ -61,7 +61,8 @@ public final class Codecs {
     public static void configure(MusterConfig config) {
         String names = config.beans().get("muster.codec.json-types");
         if (names != null) {
-            JsonTypes.configure(Stream.of(names.split(",", -1)).map(String::strip).toList());
+            JsonTypes.configure(
+                    Stream.of(names.split(",", -1)).map(String::strip).toList());
         }
     }
 

@@ -43,8 +43,7 @@ final class JsonInput {
                 yield object.set(made, members(object.members(), tree, made, path));
             }
             case SumShape sum -> variant(sum, tree, path);
-            case EnumShape<?> constants ->
-                choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+            case EnumShape<?> constants -> choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
             case ArrayShape array -> {
                 List<@Nullable Object> elements = elements(array.inner(), tree, path);
                 Object made = Array.newInstance(array.element(), elements.size());
@@ -84,7 +83,9 @@ final class JsonInput {
             list.forEach(element -> elements.add(withDoubles(element)));
             return elements;
         }
-        return tree instanceof BigDecimal number && JsonLibraries.fitsDoubles(number) ? (Object) number.doubleValue() : tree;
+        return tree instanceof BigDecimal number && JsonLibraries.fitsDoubles(number)
+                ? (Object) number.doubleValue()
+                : tree;
     }
 
     private static Object scalar(Scalar<?> shape, @Nullable Object tree, String path) {

@@ -163,7 +163,8 @@ final class JsonLibraries {
         }
         Class<?> mappers = sibling(node, "ObjectMapper");
         Class<?> features = sibling(node, "DeserializationFeature");
-        Object reader = call(mappers.getMethod("reader"), mappers.getConstructor().newInstance());
+        Object reader =
+                call(mappers.getMethod("reader"), mappers.getConstructor().newInstance());
         Class<?> readers = sibling(node, "ObjectReader");
         Object decimals = features.getField("USE_BIG_DECIMAL_FOR_FLOATS").get(null);
         Object exact = call(readers.getMethod("with", features), reader, decimals);

@@ -77,8 +77,9 @@ final class JsonLikeShape implements Shape<Object> {
         if (shape == null) {
             throw new NotEncodableException(
                     "",
-                    (value instanceof Map ? "a key that is not a string" : "a " + value.getClass().getName())
-                            + " in a Map<String, Object>",
+                    (value instanceof Map
+                                    ? "a key that is not a string"
+                                    : "a " + value.getClass().getName()) + " in a Map<String, Object>",
                     "Use strings, booleans, Integer, Long, Float, Double, BigInteger, BigDecimal, and lists and maps"
                             + " of these, or declare a record");
         }
@@ -88,7 +89,10 @@ final class JsonLikeShape implements Shape<Object> {
     @Override
     public void write(Packer out, Object value) {
         if (value instanceof Long number) {
-            out.raw(ByteBuffer.allocate(1 + Long.BYTES).put(INT_64).putLong(number).array());
+            out.raw(ByteBuffer.allocate(1 + Long.BYTES)
+                    .put(INT_64)
+                    .putLong(number)
+                    .array());
             return;
         }
         boolean hasForms = out.exact() || out.sortOrders() == SortOrders.Policy.KEEP;

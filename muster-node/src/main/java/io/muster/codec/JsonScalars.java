@@ -39,22 +39,35 @@ final class JsonScalars {
         add(String.class, "a string", text -> text);
         add(Boolean.class, "true or false", JsonScalars::bool);
         add(Character.class, "one character", JsonScalars::character);
-        add(Byte.class, whole(Byte.MIN_VALUE, Byte.MAX_VALUE), text -> number(text).byteValueExact());
-        add(Short.class, whole(Short.MIN_VALUE, Short.MAX_VALUE), text -> number(text).shortValueExact());
-        add(Integer.class, whole(Integer.MIN_VALUE, Integer.MAX_VALUE), text -> number(text).intValueExact());
-        add(Long.class, whole(Long.MIN_VALUE, Long.MAX_VALUE), text -> number(text).longValueExact());
+        add(Byte.class, whole(Byte.MIN_VALUE, Byte.MAX_VALUE), text -> number(text)
+                .byteValueExact());
+        add(Short.class, whole(Short.MIN_VALUE, Short.MAX_VALUE), text -> number(text)
+                .shortValueExact());
+        add(Integer.class, whole(Integer.MIN_VALUE, Integer.MAX_VALUE), text -> number(text)
+                .intValueExact());
+        add(Long.class, whole(Long.MIN_VALUE, Long.MAX_VALUE), text -> number(text)
+                .longValueExact());
         add(Float.class, "a number in the range of float", text -> inRange(text, Float.valueOf(text)));
         add(Double.class, "a number in the range of double", text -> inRange(text, Double.valueOf(text)));
         add(BigInteger.class, "a whole number", text -> number(text).toBigIntegerExact());
         add(BigDecimal.class, "a number", JsonScalars::number);
         add(byte[].class, "Base64 text", text -> Base64.getDecoder().decode(text));
-        add(BitSet.class, "Base64 text", text -> BitSet.valueOf(Base64.getDecoder().decode(text)));
+        add(
+                BitSet.class,
+                "Base64 text",
+                text -> BitSet.valueOf(Base64.getDecoder().decode(text)));
         like(UUID.class, "123e4567-e89b-12d3-a456-426614174000", UUID::fromString);
-        like(Instant.class, "2030-01-31T12:00:00Z", text -> OffsetDateTime.parse(text).toInstant());
-        like(Date.class, "2030-01-31T12:00:00Z", text -> Date.from(OffsetDateTime.parse(text).toInstant()));
+        like(Instant.class, "2030-01-31T12:00:00Z", text -> OffsetDateTime.parse(text)
+                .toInstant());
+        like(
+                Date.class,
+                "2030-01-31T12:00:00Z",
+                text -> Date.from(OffsetDateTime.parse(text).toInstant()));
         like(URI.class, "https://example.org/a", URI::create);
         like(Currency.class, "EUR", text -> Currency.getInstance(text.toUpperCase(Locale.ROOT)));
-        like(Locale.class, "en-US", text -> new Locale.Builder().setLanguageTag(text.replace('_', '-')).build());
+        like(Locale.class, "en-US", text -> new Locale.Builder()
+                .setLanguageTag(text.replace('_', '-'))
+                .build());
         like(Duration.class, "PT1H30M", Duration::parse);
         like(Period.class, "P1M2D", Period::parse);
         like(LocalDate.class, "2030-01-31", LocalDate::parse);

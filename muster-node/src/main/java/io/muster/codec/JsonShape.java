@@ -38,7 +38,9 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         } catch (Exception e) {
             // The messages of JSON libraries quote values.
             boolean open = members.sensitive().isEmpty();
-            String detail = open ? e.toString().lines().findFirst().orElse("") : e.getClass().getName();
+            String detail = open
+                    ? e.toString().lines().findFirst().orElse("")
+                    : e.getClass().getName();
             throw new IllegalArgumentException(
                     detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null);
         }

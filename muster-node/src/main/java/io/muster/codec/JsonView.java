@@ -65,7 +65,10 @@ final class JsonView {
             case ObjectShape object -> members(object.members(), value, hidden);
             case SumShape sum -> variant(sum, value, hidden);
             case OptionalShape<?> optional ->
-                tree(optional.inner(), ((OptionalShape<Object>) optional).unwrap().apply(value), hidden);
+                tree(
+                        optional.inner(),
+                        ((OptionalShape<Object>) optional).unwrap().apply(value),
+                        hidden);
             case ArrayShape array -> {
                 if (hidden && value instanceof char[] characters) {
                     secrets.add(new String(characters));
@@ -79,7 +82,8 @@ final class JsonView {
             }
             case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, hidden);
             case MapShape map -> entries(map, (Map<?, ?>) value, hidden);
-            case JsonShape json -> masked(json.tree(value), new Masks(json.members().sensitive()), hidden);
+            case JsonShape json ->
+                masked(json.tree(value), new Masks(json.members().sensitive()), hidden);
             case JsonLikeShape any -> masked(value, Masks.NONE, hidden);
             case ValueCodecShape foreign ->
                 leaf(value, UntypedJson.text(foreign.codec().encode(value)), hidden);

@@ -92,7 +92,9 @@ final class Masks {
                 }
             } else if (owner == null && siblings >= 2 && shared == siblings && present.size() == siblings + 1) {
                 // All other members match, so the remaining one may be the sensitive one under another name.
-                present.stream().filter(name -> !member.siblings().contains(name)).forEach(hidden::add);
+                present.stream()
+                        .filter(name -> !member.siblings().contains(name))
+                        .forEach(hidden::add);
             }
         }
         return names.stream().filter(name -> hidden.contains(hash(name))).collect(Collectors.toSet());

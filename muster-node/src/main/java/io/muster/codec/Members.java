@@ -25,9 +25,20 @@ final class Members {
 
     /** A member's names, accessors and shape. */
     record Member(
-            Names names, Packed packed, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape, boolean sensitive) {
+            Names names,
+            Packed packed,
+            Access.Getter getter,
+            Access.@Nullable Setter setter,
+            Shape<Object> shape,
+            boolean sensitive) {
         Member(Names names, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
-            this(names, new Packed(Members.packed(names.stored()), Digests.of(names.stored())), getter, setter, shape, false);
+            this(
+                    names,
+                    new Packed(Members.packed(names.stored()), Digests.of(names.stored())),
+                    getter,
+                    setter,
+                    shape,
+                    false);
         }
 
         Member sensitiveIf(boolean annotated) {

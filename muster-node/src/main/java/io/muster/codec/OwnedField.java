@@ -24,8 +24,12 @@ record OwnedField(Resolved owner, Field field) {
     }
 
     Shape<Object> shape(ShapeBuilder builder, Place object) {
-        Shape<Object> json = builder.jsonShape(field, field.getGenericType(), owner, place(object).path());
-        return json != null ? json : builder.fieldShape(field.getGenericType(), owner, place(object).path());
+        Shape<Object> json = builder.jsonShape(
+                field, field.getGenericType(), owner, place(object).path());
+        return json != null
+                ? json
+                : builder.fieldShape(
+                        field.getGenericType(), owner, place(object).path());
     }
 
     /** All fields of a class and its parents that hold content: not static, not transient, not made by the compiler. */

@@ -76,7 +76,8 @@ final class RecordShape implements Shape<Object> {
             boolean open = SensitiveMembers.of(this).isEmpty();
             throw new MalformedValueException(
                     position,
-                    "rejected by the constructor of " + name + ": " + (open ? e : e.getClass().getName()),
+                    "rejected by the constructor of " + name + ": "
+                            + (open ? e : e.getClass().getName()),
                     open ? e : null);
         }
     }

@@ -27,7 +27,8 @@ final class ShapeBuilder {
     private static final int PROBLEMS_MAX = 1_000;
     private static final List<Class<?>> OPTIONALS =
             List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
-    private static final String CLOSE_IT = "Declare a record, an enum, a sealed interface or a final class instead, or " + UnsupportedTypes.WAYS_OUT;
+    private static final String CLOSE_IT =
+            "Declare a record, an enum, a sealed interface or a final class instead, or " + UnsupportedTypes.WAYS_OUT;
 
     /** Stands where a problem was found, so that the search goes on. */
     private static final Shape<Object> BROKEN = Scalars.NOTHING;
@@ -218,7 +219,10 @@ final class ShapeBuilder {
                 && type.arguments().get(1).raw() == Object.class
                 && !foreign.containsKey(Object.class);
         return new MapShape(
-                type.raw(), kind, argument(type, 0, place), jsonLike ? JsonLikeShape.INSTANCE : argument(type, 1, place));
+                type.raw(),
+                kind,
+                argument(type, 0, place),
+                jsonLike ? JsonLikeShape.INSTANCE : argument(type, 1, place));
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The types that are deliberately unsupported, each with a recommended alternative. */
 final class UnsupportedTypes {
     /** The end of the advice for a type that the application can keep. */
-    static final String WAYS_OUT = "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the table of types and examples";
+    static final String WAYS_OUT =
+            "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the table of types and examples";
 
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
 

@@ -1,6 +1,5 @@
 package io.muster.service;
 
-import java.util.concurrent.Callable;
 import io.muster.Backup;
 import io.muster.ClusterStatus;
 import io.muster.ConfigKeys;
@@ -45,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,7 +1,5 @@
 package io.muster.cdi.metrics;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.muster.spi.Tracer;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
@@ -16,6 +14,8 @@ import io.opentelemetry.context.Scope;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,8 @@ final class OpenTelemetryTracer implements Tracer {
         }
         SpanContext remote = SpanContext.createFromRemoteParent(
                 parts.group(1), parts.group(2), TraceFlags.fromHex(parts.group(3), 0), TraceState.getDefault());
-        SpanBuilder builder = tracer.spanBuilder(name).setParent(Context.root().with(io.opentelemetry.api.trace.Span.wrap(remote)));
+        SpanBuilder builder =
+                tracer.spanBuilder(name).setParent(Context.root().with(io.opentelemetry.api.trace.Span.wrap(remote)));
         attributes.forEach(builder::setAttribute);
         return new Started(builder.startSpan());
     }
@@ -68,7 +69,8 @@ final class OpenTelemetryTracer implements Tracer {
     public @Nullable String traceParent() {
         SpanContext current = io.opentelemetry.api.trace.Span.current().getSpanContext();
         return current.isValid()
-                ? "00-" + current.getTraceId() + "-" + current.getSpanId() + "-" + current.getTraceFlags().asHex()
+                ? "00-" + current.getTraceId() + "-" + current.getSpanId() + "-"
+                        + current.getTraceFlags().asHex()
                 : null;
     }
 

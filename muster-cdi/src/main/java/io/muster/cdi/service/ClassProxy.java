@@ -98,16 +98,19 @@ final class ClassProxy {
         Method[] methods = bySignature.values().stream()
                 .filter(method -> (method.getModifiers() & (Modifier.STATIC | Modifier.PRIVATE | Modifier.FINAL)) == 0)
                 .toArray(Method[]::new);
-        Class<?> made = MethodHandles.privateLookupIn(type, MethodHandles.lookup()).defineClass(classFile(methods));
+        Class<?> made =
+                MethodHandles.privateLookupIn(type, MethodHandles.lookup()).defineClass(classFile(methods));
         made.getField("methods").set(null, methods);
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> allocator = (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+        Constructor<?> allocator = (Constructor<?>) factory.getMethod(
+                        "newConstructorForSerialization", Class.class, Constructor.class)
                 .invoke(factory.getMethod("getReflectionFactory").invoke(null), made, Object.class.getConstructor());
         return new Generated(allocator, made.getField("handler"));
     }
 
     private static String descriptor(Method method) {
-        return MethodType.methodType(method.getReturnType(), method.getParameterTypes()).toMethodDescriptorString();
+        return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
+                .toMethodDescriptorString();
     }
 
     private byte[] classFile(Method[] methods) throws IOException {
@@ -151,19 +154,32 @@ final class ClassProxy {
             code.write(local);
             local += parameter == long.class || parameter == double.class ? 2 : 1;
             if (parameter.isPrimitive()) {
-                emit(code, INVOKESTATIC, member(METHOD, classOf(box(parameter)), "valueOf", MethodType.methodType(box(parameter), parameter).descriptorString()));
+                emit(
+                        code,
+                        INVOKESTATIC,
+                        member(
+                                METHOD,
+                                classOf(box(parameter)),
+                                "valueOf",
+                                MethodType.methodType(box(parameter), parameter).descriptorString()));
             }
             code.write(AASTORE);
         }
         MethodType invoke = MethodType.methodType(Object.class, Object.class, Method.class, Object[].class);
-        emit(code, INVOKEINTERFACE, member(INTERFACE_METHOD, classOf(InvocationHandler.class), "invoke", invoke.descriptorString()));
+        emit(
+                code,
+                INVOKEINTERFACE,
+                member(INTERFACE_METHOD, classOf(InvocationHandler.class), "invoke", invoke.descriptorString()));
         code.write(new byte[] {4, 0});
         Class<?> result = method.getReturnType();
         if (result != void.class) {
             emit(code, CHECKCAST, classOf(box(result)));
         }
         if (result.isPrimitive() && result != void.class) {
-            emit(code, INVOKEVIRTUAL, member(METHOD, classOf(box(result)), result + "Value", "()" + result.descriptorString()));
+            emit(
+                    code,
+                    INVOKEVIRTUAL,
+                    member(METHOD, classOf(box(result)), result + "Value", "()" + result.descriptorString()));
         }
         code.write(result == void.class ? RETURN : IRETURN + kind(result));
         return code.toByteArray();
@@ -171,7 +187,9 @@ final class ClassProxy {
 
     /** Returns the distance of a type's load and return instructions from those of {@code int}. */
     private static int kind(Class<?> type) {
-        return type.isPrimitive() ? List.of(long.class, float.class, double.class).indexOf(type) + 1 : 4;
+        return type.isPrimitive()
+                ? List.of(long.class, float.class, double.class).indexOf(type) + 1
+                : 4;
     }
 
     private static Class<?> box(Class<?> type) {

@@ -8,6 +8,11 @@ final class ContextBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess beans) {
         services.useContextScope(beans::inRequest);
-        beans.container().createInstance().select(ContextCarriers.class).get().all.forEach(services::addContextCarrier);
+        beans.container()
+                .createInstance()
+                .select(ContextCarriers.class)
+                .get()
+                .all
+                .forEach(services::addContextCarrier);
     }
 }

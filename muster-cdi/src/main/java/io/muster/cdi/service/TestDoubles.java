@@ -52,10 +52,12 @@ final class TestDoubles {
 
     /** Returns the fields of a class of the application that may hold beans. */
     static List<Field> fields(Class<?> type) {
-        return Stream.<Class<?>>iterate(type, owner -> owner != null && owner.getClassLoader() != null, Class::getSuperclass)
+        return Stream.<Class<?>>iterate(
+                        type, owner -> owner != null && owner.getClassLoader() != null, Class::getSuperclass)
                 .flatMap(owner -> Inspection.declared(owner::getDeclaredFields).stream())
                 .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
-                .filter(field -> field.getType().getClassLoader() != null && !field.getType().isArray())
+                .filter(field -> field.getType().getClassLoader() != null
+                        && !field.getType().isArray())
                 .toList();
     }
 
@@ -110,13 +112,19 @@ final class TestDoubles {
 
     /** Quarkus installs a mock in the client proxy, at any time. */
     private static boolean acceptsMocks(Object reference) {
-        return Stream.of(reference.getClass().getInterfaces()).anyMatch(type -> type.getName().equals("io.quarkus.arc.impl.Mockable"));
+        return Stream.of(reference.getClass().getInterfaces())
+                .anyMatch(type -> type.getName().equals("io.quarkus.arc.impl.Mockable"));
     }
 
     /** Returns the activities of a class, or else those of the classes that implement it. */
     private List<Declared> offeredBy(Class<?> type) {
-        List<Declared> own = declared.stream().filter(each -> each.bean() == type).toList();
-        return !own.isEmpty() ? own : declared.stream().filter(each -> type.isAssignableFrom(each.bean())).toList();
+        List<Declared> own =
+                declared.stream().filter(each -> each.bean() == type).toList();
+        return !own.isEmpty()
+                ? own
+                : declared.stream()
+                        .filter(each -> type.isAssignableFrom(each.bean()))
+                        .toList();
     }
 
     private Object proxy(Class<?> type, Object target, List<Declared> offered) {
@@ -125,7 +133,8 @@ final class TestDoubles {
             method.trySetAccessible();
             for (Declared each : ActivityType.journaled() ? offered : List.<Declared>of()) {
                 if (each.method().getName().equals(method.getName())
-                        && Inspection.parameters(each.bean(), each.method()).equals(Inspection.parameters(each.bean(), method))) {
+                        && Inspection.parameters(each.bean(), each.method())
+                                .equals(Inspection.parameters(each.bean(), method))) {
                     targets.put(each.activity(), new Target(target, method));
                     return each.activity().call(arguments);
                 }

@@ -1,16 +1,12 @@
 package io.muster.cdi.service;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Objects;
-import io.muster.Preset;
-import io.muster.cdi.extension.validation.TestRunners;
-import jakarta.enterprise.inject.Alternative;
 import io.muster.MusterConfig;
+import io.muster.Preset;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.TestRunners;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Driver;
@@ -25,6 +21,7 @@ import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.event.Event;
+import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.inject.Scope;
@@ -35,9 +32,12 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +202,9 @@ final class WorkflowBinding implements ServiceBinding {
                             duration("maxDelay", annotation.maxDelay(), inspection),
                             annotation.jitter(),
                             List.of(annotation.noRetryOn()),
-                            annotation.totalTimeout().isEmpty() ? Duration.ZERO : duration("totalTimeout", annotation.totalTimeout(), inspection)));
+                            annotation.totalTimeout().isEmpty()
+                                    ? Duration.ZERO
+                                    : duration("totalTimeout", annotation.totalTimeout(), inspection)));
             trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
@@ -257,19 +259,23 @@ final class WorkflowBinding implements ServiceBinding {
         });
     }
 
-    private static ActivityType.Body body(Found found, BeanAccess beans, @Nullable TestDoubles doubles, WorkflowCatalog catalog) {
+    private static ActivityType.Body body(
+            Found found, BeanAccess beans, @Nullable TestDoubles doubles, WorkflowCatalog catalog) {
         Method method = found.method();
         // In a test the bean may be absent, because something stands in for it.
         Bean<?> known = doubles == null ? beans.find(found.bean()) : null;
         return arguments -> {
             TestDoubles.Target standIn = doubles == null
                     ? null
-                    : doubles.target(Objects.requireNonNull(catalog.activity(found.name()))).orElse(null);
+                    : doubles.target(Objects.requireNonNull(catalog.activity(found.name())))
+                            .orElse(null);
             if (standIn != null) {
-                return beans.<@Nullable Object>inRequest(() -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
+                return beans.<@Nullable Object>inRequest(
+                        () -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
             }
             return beans.<Object, @Nullable Object>use(
-                    erased(known != null ? known : beans.find(found.bean())), target -> BeanAccess.invoke(method, target, arguments));
+                    erased(known != null ? known : beans.find(found.bean())),
+                    target -> BeanAccess.invoke(method, target, arguments));
         };
     }
 

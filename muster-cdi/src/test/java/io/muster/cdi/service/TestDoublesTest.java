@@ -32,8 +32,13 @@ import org.junit.jupiter.api.Test;
 @MusterTest(
         nodes = 1,
         beans = {
-            TestDoublesTest.Checkout.class, TestDoublesTest.Billing.class, TestDoublesTest.Payments.class, TestDoublesTest.FakePayments.class,
-            TestDoublesTest.Fakes.class, TestDoublesTest.Tenant.class, TestDoublesTest.TenantCarrier.class
+            TestDoublesTest.Checkout.class,
+            TestDoublesTest.Billing.class,
+            TestDoublesTest.Payments.class,
+            TestDoublesTest.FakePayments.class,
+            TestDoublesTest.Fakes.class,
+            TestDoublesTest.Tenant.class,
+            TestDoublesTest.TenantCarrier.class
         },
         config = "muster.shards=1")
 class TestDoublesTest {
@@ -52,7 +57,12 @@ class TestDoublesTest {
 
     /** The test does not deploy this class. */
     static class Carrier {
-        @Activity(retries = 5, delay = "10s", maxDelay = "10s", totalTimeout = "25s", noRetryOn = ArithmeticException.class)
+        @Activity(
+                retries = 5,
+                delay = "10s",
+                maxDelay = "10s",
+                totalTimeout = "25s",
+                noRetryOn = ArithmeticException.class)
         String ship(int[] parcels) {
             throw new AssertionError("the real bean was called");
         }
@@ -168,7 +178,11 @@ class TestDoublesTest {
 
         assertEquals(WorkflowState.FAILED, end.state(), end::toString);
         assertTrue(end.failure().contains("no lorry"), end::failure);
-        assertEquals(List.of("charge 5000000000 0.5 true for acme", "ship 2", "ship 2", "ship 2", "refund"), sim.bean("n1", Fakes.class).calls());
-        assertEquals(List.of("Payments.charge", "", "Carrier.ship", "Payments.refund"), run.history().stream().map(HistoryEntry::name).toList());
+        assertEquals(
+                List.of("charge 5000000000 0.5 true for acme", "ship 2", "ship 2", "ship 2", "refund"),
+                sim.bean("n1", Fakes.class).calls());
+        assertEquals(
+                List.of("Payments.charge", "", "Carrier.ship", "Payments.refund"),
+                run.history().stream().map(HistoryEntry::name).toList());
     }
 }

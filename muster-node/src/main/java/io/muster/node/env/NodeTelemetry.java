@@ -1,6 +1,5 @@
 package io.muster.node.env;
 
-import java.util.Optional;
 import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
@@ -14,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -197,7 +197,8 @@ public final class NodeTelemetry implements Telemetry {
 
         @Override
         public @Nullable String traceParent() {
-            return guarded(() -> Optional.ofNullable(spans.traceParent()), Optional.<String>empty()).orElse(null);
+            return guarded(() -> Optional.ofNullable(spans.traceParent()), Optional.<String>empty())
+                    .orElse(null);
         }
     }
 

@@ -107,12 +107,16 @@ class MockedActivitiesTest {
         verify(till, times(1)).charge("lost");
         verify(courier, times(3)).ship("lost");
         verify(till, times(1)).refund("lost");
-        assertEquals(List.of("Till.charge", "", "Courier.ship", "Till.refund"), run.history().stream().map(HistoryEntry::name).toList());
+        assertEquals(
+                List.of("Till.charge", "", "Courier.ship", "Till.refund"),
+                run.history().stream().map(HistoryEntry::name).toList());
     }
 
     @Test
     void aMockThatRecoversCompletesTheOrderUnderTheTestingPreset() throws Exception {
-        when(courier.ship("late")).thenThrow(new IllegalStateException("no lorry")).thenReturn("shipped");
+        when(courier.ship("late"))
+                .thenThrow(new IllegalStateException("no lorry"))
+                .thenReturn("shipped");
 
         assertEquals("acme shipped", workflows.execute(Checkout.class, "late", "late", LIMIT));
         verify(till, times(1)).charge("late");

@@ -1,7 +1,5 @@
 package io.muster.service.internal;
 
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import io.muster.spi.ContextCarrier;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -12,7 +10,9 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link ContextCarrier}s of one node, and the trace parent that travels with their values. Thread-safe. */
 public final class CallContexts {

@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
-import org.jspecify.annotations.Nullable;
 import io.muster.ApplyContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The deterministic part of a service.

@@ -21,7 +21,8 @@ class EntityContextTest {
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final List<String> spanParents = new CopyOnWriteArrayList<>();
     private int traces;
-    private final ServiceCluster cluster = new ServiceCluster(1, Map.of("muster.shards", "2"), this::deploy, Service.ENTITIES);
+    private final ServiceCluster cluster =
+            new ServiceCluster(1, Map.of("muster.shards", "2"), this::deploy, Service.ENTITIES);
 
     public interface Desk {
         @Rpc(persisted = true)
@@ -47,41 +48,48 @@ class EntityContextTest {
                 return TENANT::remove;
             }
         });
-        services.node().telemetry().export(new Tracer() {
-            @Override
-            public Span start(String trace, String name, Map<String, String> attributes) {
-                return Span.NONE;
-            }
+        services.node()
+                .telemetry()
+                .export(
+                        new Tracer() {
+                            @Override
+                            public Span start(String trace, String name, Map<String, String> attributes) {
+                                return Span.NONE;
+                            }
 
-            @Override
-            public Span start(String parent, String trace, String name, Map<String, String> attributes) {
-                spanParents.add(parent);
-                return Span.NONE;
-            }
+                            @Override
+                            public Span start(
+                                    String parent, String trace, String name, Map<String, String> attributes) {
+                                spanParents.add(parent);
+                                return Span.NONE;
+                            }
 
-            @Override
-            public String traceParent() {
-                return "trace" + ++traces;
-            }
-        }, (name, micros) -> {});
-        services.entities().register(EntityType.<Desk>builder("desk", Desk.class, self -> new Desk() {
-            @Override
-            public void forward() {
-                services.entities().of(Desk.class).get("called").stored();
-                services.entities().of(Desk.class).get("asked").direct();
-                services.entities().of(Desk.class).ref("told").tell(Desk::stored);
-            }
+                            @Override
+                            public String traceParent() {
+                                return "trace" + ++traces;
+                            }
+                        },
+                        (name, micros) -> {});
+        services.entities()
+                .register(EntityType.<Desk>builder("desk", Desk.class, self -> new Desk() {
+                            @Override
+                            public void forward() {
+                                services.entities().of(Desk.class).get("called").stored();
+                                services.entities().of(Desk.class).get("asked").direct();
+                                services.entities().of(Desk.class).ref("told").tell(Desk::stored);
+                            }
 
-            @Override
-            public void stored() {
-                seen.add(self.id() + " " + TENANT.get());
-            }
+                            @Override
+                            public void stored() {
+                                seen.add(self.id() + " " + TENANT.get());
+                            }
 
-            @Override
-            public void direct() {
-                stored();
-            }
-        }).build());
+                            @Override
+                            public void direct() {
+                                stored();
+                            }
+                        })
+                        .build());
     }
 
     @AfterEach
@@ -92,7 +100,8 @@ class EntityContextTest {
 
     @Test
     void theContextReachesAllKindsOfCallsAndARepetitionMayHaveAnother() {
-        Desk first = cluster.on("n1").entities().of(Desk.class).ref("first").key("k").client();
+        Desk first =
+                cluster.on("n1").entities().of(Desk.class).ref("first").key("k").client();
         TENANT.set("acme");
         first.forward();
         TENANT.remove();

@@ -49,7 +49,7 @@ final class MixedRun {
         return List.of(
                 new TransferWorkload(keys, tally),
                 new WorkflowWorkload(keys, tally),
- new RepairWorkload(keys, tally),
+                new RepairWorkload(keys, tally),
                 new BatchWorkload(keys, tally),
                 new TopicWorkload(tally),
                 new ChangeStreamWorkload(keys, tally),

@@ -2,8 +2,6 @@ package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Instant;
-import io.muster.service.workflow.WorkflowInfo;
 import io.muster.ServiceException;
 import io.muster.service.Services;
 import io.muster.service.workflow.ActivityContext;
@@ -13,11 +11,13 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +185,9 @@ final class RepairWorkload implements Workload {
 
     @Override
     public boolean idle(Services services) {
-        List<WorkflowInfo> imports = services.workflows().search(WorkflowSearch.ALL.withType("import").withLimit(1000)).executions();
+        List<WorkflowInfo> imports = services.workflows()
+                .search(WorkflowSearch.ALL.withType("import").withLimit(1000))
+                .executions();
         // The imports from before a recovery have lost their clients.
         imports.stream()
                 .filter(info -> !answers.containsKey(info.key()))

@@ -8,12 +8,16 @@ public final class TestRunners {
     public static boolean active() {
         return quarkus()
                 || StackWalker.getInstance()
-                        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("io.helidon.microprofile.testing.")));
+                        .walk(frames -> frames.anyMatch(
+                                frame -> frame.getClassName().startsWith("io.helidon.microprofile.testing.")));
     }
 
     private static boolean quarkus() {
         try {
-            Class<?> mode = Class.forName("io.quarkus.runtime.LaunchMode", true, Thread.currentThread().getContextClassLoader());
+            Class<?> mode = Class.forName(
+                    "io.quarkus.runtime.LaunchMode",
+                    true,
+                    Thread.currentThread().getContextClassLoader());
             return String.valueOf(mode.getMethod("current").invoke(null)).equals("TEST");
         } catch (ReflectiveOperationException | LinkageError anotherRuntime) {
             return false;

@@ -90,8 +90,7 @@ final class Delivery implements Activation.Job {
         if (!leader.active()) {
             throw new InterruptedException();
         }
-        lastTurn =
-                new Turn(worker, entity, message, message.id(), message.call());
+        lastTurn = new Turn(worker, entity, message, message.id(), message.call());
         return lastTurn;
     }
 

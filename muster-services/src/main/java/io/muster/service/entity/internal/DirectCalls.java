@@ -1,7 +1,6 @@
 package io.muster.service.entity.internal;
 
 import io.muster.Host;
-import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -135,7 +134,11 @@ final class DirectCalls {
     }
 
     private DirectResponse run(
-            Activation entity, RpcMethod method, String id, InboxCommand.@Nullable Call call, Callable<DirectResponse> code) {
+            Activation entity,
+            RpcMethod method,
+            String id,
+            InboxCommand.@Nullable Call call,
+            Callable<DirectResponse> code) {
         Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, id, call).attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");

@@ -1,6 +1,5 @@
 package io.muster.service.entity.internal;
 
-import io.muster.service.internal.CallContexts;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.MusterNode;
@@ -8,6 +7,7 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.PartClient;

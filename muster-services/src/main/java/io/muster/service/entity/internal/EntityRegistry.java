@@ -1,11 +1,11 @@
 package io.muster.service.entity.internal;
 
-import io.muster.service.internal.CallContexts;
 import io.muster.DeploymentRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.service.entity.EntityType;
+import io.muster.service.internal.CallContexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

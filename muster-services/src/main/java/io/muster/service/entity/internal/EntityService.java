@@ -1,8 +1,5 @@
 package io.muster.service.entity.internal;
 
-import io.muster.service.internal.CallContexts;
-import java.util.SortedMap;
-import io.muster.service.internal.WorkflowThread;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.entity.ClusterEntities;
@@ -15,7 +12,9 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.WorkflowThread;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import java.time.Instant;
@@ -25,6 +24,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterEntities} on one node. */
@@ -62,7 +62,8 @@ final class EntityService implements ClusterEntities {
     /** Returns the context of the calling thread, or null if it has none or the shard cannot carry one yet. */
     CallContexts.@Nullable Values context(ShardId shard) {
         WorkflowThread.forbid("an entity");
-        SortedMap<String, String> values = registry.contexts().capture(shards.node().telemetry().tracer());
+        SortedMap<String, String> values =
+                registry.contexts().capture(shards.node().telemetry().tracer());
         return values.isEmpty() || !shards.awaitLevel2(shard) ? null : new CallContexts.Values(values);
     }
 

@@ -1,6 +1,5 @@
 package io.muster.service.entity.internal;
 
-import io.muster.service.internal.CallContexts;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.entity.EntityRef;
@@ -8,6 +7,7 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.ShardId;
@@ -139,7 +139,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         ShardId shard = service.locate(model, address.id());
         CallContexts.Values context = service.context(shard);
         if (!method.rpc().persisted()) {
-            InboxCommand.Call call = new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);
+            InboxCommand.Call call =
+                    new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);
             return service.direct().call(shard, call, method, tell, options.timeout());
         }
         String key =
@@ -152,7 +153,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                         recorded.arguments(),
                         callers,
                         tell ? 0 : key == null ? Replies.BRIEFLY : Replies.FOR_KEY_WINDOW,
-context),
+                        context),
                 options.delay(),
                 options.notBefore());
         if (tell && key == null && turn != null && turn.message() != null) {

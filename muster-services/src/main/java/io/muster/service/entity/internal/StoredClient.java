@@ -75,7 +75,8 @@ final class StoredClient {
         WriteOptions options = WriteOptions.of(timeout)
                 .withIdempotencyKey(key == null ? null : scoped(enqueue.call().to(), key + suffix));
         IdempotencyConflictException conflict = null;
-        for (InboxCommand.Enqueue form : forms(shard, enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
+        for (InboxCommand.Enqueue form :
+                forms(shard, enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
             try {
                 return shards.call(shard, form, enqueue.call().context(), options);
             } catch (IdempotencyConflictException e) {

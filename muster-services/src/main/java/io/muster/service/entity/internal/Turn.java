@@ -1,15 +1,15 @@
 package io.muster.service.entity.internal;
 
-import io.muster.service.internal.CallContexts;
-import io.muster.spi.Tracer;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.spi.Tracer;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +34,7 @@ final class Turn {
     private final String serving;
     /** The call that this turn serves; null for an eviction and for a further page of a stream. */
     private final InboxCommand.@Nullable Call call;
+
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private final List<String> nested = new ArrayList<>();
@@ -71,7 +72,9 @@ final class Turn {
         String error = null;
         CURRENT.set(this);
         try {
-            return entity.type().container().run(() -> worker.registry().contexts().run(context, code));
+            return entity.type()
+                    .container()
+                    .run(() -> worker.registry().contexts().run(context, code));
         } catch (Exception e) {
             // The message may quote a sensitive argument.
             error = e.getClass().getName();
@@ -90,8 +93,18 @@ final class Turn {
         if (parent == null || call == null) {
             return Tracer.Span.NONE;
         }
-        Map<String, String> attributes = Map.of("muster.entity.type", address().type(), "muster.entity.id", address().id(), "muster.entity.method", call.method());
-        return worker.leader().node().telemetry().tracer().start(parent, "entity/" + parent, "muster.entity", attributes);
+        Map<String, String> attributes = Map.of(
+                "muster.entity.type",
+                address().type(),
+                "muster.entity.id",
+                address().id(),
+                "muster.entity.method",
+                call.method());
+        return worker.leader()
+                .node()
+                .telemetry()
+                .tracer()
+                .start(parent, "entity/" + parent, "muster.entity", attributes);
     }
 
     <R> Ending<R> attempt(Callable<R> code) {
@@ -120,7 +133,8 @@ final class Turn {
 
     /** Returns the entities that wait while this one calls another. */
     List<Address> chain() {
-        return Stream.concat(call == null ? Stream.empty() : call.callers().stream(), Stream.of(address())).toList();
+        return Stream.concat(call == null ? Stream.empty() : call.callers().stream(), Stream.of(address()))
+                .toList();
     }
 
     String newId() {

@@ -1,12 +1,12 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.service.internal.CallContexts;
 import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Blocking;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +101,8 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Like the other {@code call}, with a context that a repetition need not repeat. It needs command level 2. */
     public R call(ShardId shard, C command, CallContexts.@Nullable Values context, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());
-        return part.reply(shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options));
+        return part.reply(
+                shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options));
     }
 
     /** Answers a query for the nodes that hold no replica of a shard. Call it at the start, on every node. */

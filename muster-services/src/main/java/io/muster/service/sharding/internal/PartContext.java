@@ -1,8 +1,8 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.ApplyContext;
 import io.muster.service.internal.CallContexts;
 import org.jspecify.annotations.Nullable;
-import io.muster.ApplyContext;
 
 /**
  * What a part can use while it applies one command.

@@ -1,10 +1,10 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.service.internal.CallContexts;
-import org.jspecify.annotations.Nullable;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of a shard. */
 sealed interface ShardCommand {
@@ -18,7 +18,11 @@ sealed interface ShardCommand {
     record Tick() implements ShardCommand {}
 
     /** A part's command: from a caller if the token is 0, otherwise from the leader with this token. */
-    record Run(String part, long token, Bytes body, @Added(level = 2) CallContexts.@Nullable Values context) implements ShardCommand {
+    record Run(
+            String part,
+            long token,
+            Bytes body,
+            @Added(level = 2) CallContexts.@Nullable Values context) implements ShardCommand {
         Run(String part, long token, Bytes body) {
             this(part, token, body, null);
         }

@@ -1,8 +1,8 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.service.internal.CallContexts;
 import io.muster.ApplyContext;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Table;
@@ -88,7 +88,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public @Nullable ShardCommand withoutContext(ShardCommand command) {
-        return command instanceof ShardCommand.Run run && run.context() != null ? new ShardCommand.Run(run.part(), run.token(), run.body()) : null;
+        return command instanceof ShardCommand.Run run && run.context() != null
+                ? new ShardCommand.Run(run.part(), run.token(), run.body())
+                : null;
     }
 
     /** Returns the level at which entries are applied now. */

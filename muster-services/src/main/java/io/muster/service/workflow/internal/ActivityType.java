@@ -151,8 +151,13 @@ public final class ActivityType {
         CurrentActivity.set(context);
         try {
             Attempt.Environment environment = context.environment();
-            value = environment.catalog().contexts().<@Nullable Object>run(environment.context(),
-                    () -> InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array()))));
+            value = environment
+                    .catalog()
+                    .contexts()
+                    .<@Nullable Object>run(
+                            environment.context(),
+                            () -> InternalCallers.<@Nullable Object>run(
+                                    () -> body.call(arguments.decode(encoded.array()))));
         } finally {
             CurrentActivity.set(null);
         }

@@ -107,8 +107,11 @@ public final class WorkflowType {
     /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */
     public Ending run(Steps steps, Bytes encodedInput) {
         try {
-            Ending ending = catalog.contexts().run(steps.context(), () -> instances
-                    .with(code -> new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput)));
+            Ending ending = catalog.contexts()
+                    .run(
+                            steps.context(),
+                            () -> instances.with(code ->
+                                    new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput)));
             return ending.masking(input.secrets(encodedInput.array()));
         } catch (Exception e) {
             return new Ending.Parked(

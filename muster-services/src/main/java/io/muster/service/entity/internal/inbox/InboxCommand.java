@@ -1,11 +1,11 @@
 package io.muster.service.entity.internal.inbox;
 
-import io.muster.service.internal.CallContexts;
-import java.util.Map;
 import io.muster.codec.Added;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of entities in a shard. Times are milliseconds. */
@@ -20,7 +20,13 @@ public sealed interface InboxCommand {
      * @param keepReply how long the reply is kept; 0 for a tell
      * @param context the values of the caller's context carriers, or null
      */
-    record Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply, @Added(level = 2) CallContexts.@Nullable Values context) {
+    record Call(
+            Address to,
+            String method,
+            Bytes arguments,
+            List<Address> callers,
+            long keepReply,
+            @Added(level = 2) CallContexts.@Nullable Values context) {
         /** Creates a call without context. */
         public Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {
             this(to, method, arguments, callers, keepReply, null);

@@ -91,7 +91,11 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                         + message.call().to().weight()
                         + message.call().arguments().size()
                         + message.failure().length()
- + message.call().values().entrySet().stream().mapToLong(value -> 100L + value.getKey().length() + value.getValue().length()).sum());
+                        + message.call().values().entrySet().stream()
+                                .mapToLong(value -> 100L
+                                        + value.getKey().length()
+                                        + value.getValue().length())
+                                .sum());
         states = new SavedStates(tables);
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
@@ -126,8 +130,13 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     @Override
     public Receipt apply(InboxCommand command, PartContext<InboxCommand> context) {
         return switch (command) {
-            case InboxCommand.Enqueue enqueue -> enqueue(
-                    context.callerContext() == null ? enqueue : enqueue.with(enqueue.call().with(enqueue.call().keepReply(), context.callerContext())), context);
+            case InboxCommand.Enqueue enqueue ->
+                enqueue(
+                        context.callerContext() == null
+                                ? enqueue
+                                : enqueue.with(
+                                        enqueue.call().with(enqueue.call().keepReply(), context.callerContext())),
+                        context);
             case InboxCommand.Done done -> change(done.id(), Message::inInbox, message -> done(message, done, context));
             case InboxCommand.Failed failed ->
                 change(failed.id(), Message::inInbox, message -> fail(message, failed, context));
@@ -154,8 +163,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         Message open = messages.find(id);
         if (open != null) {
             InboxCommand.Call call = open.call();
-            InboxCommand.Call unanswered =
-                    call.with(0, call.context());
+            InboxCommand.Call unanswered = call.with(0, call.context());
             messages.put(
                     id,
                     new Message(

@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
+import java.util.NavigableSet;
+import java.util.Collections;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.SearchPages;
@@ -18,7 +20,7 @@ import java.util.TreeSet;
 final class SearchIndex {
     private static final String ALL = "";
 
-    private final TreeMap<Bucket, TreeSet<Item>> buckets = new TreeMap<>();
+    private final TreeMap<Bucket, NavigableSet<Item>> buckets = new TreeMap<>();
 
     /** An execution. Its attributes take no part in the order. */
     record Item(long started, RunKey key, SortedMap<String, String> attributes) implements Comparable<Item> {
@@ -76,12 +78,12 @@ final class SearchIndex {
         buckets.computeIfPresent(bucket, (same, items) -> items.remove(item) && items.isEmpty() ? null : items);
     }
 
-    private SortedMap<Bucket, TreeSet<Item>> bucketsOf(String attribute) {
-        WorkflowState first = WorkflowState.values()[0];
+    private SortedMap<Bucket, NavigableSet<Item>> bucketsOf(String attribute) {
+        WorkflowState first = Collections.min(List.of(WorkflowState.values()));
         return buckets.subMap(new Bucket(attribute, "", first), new Bucket(attribute + '\0', "", first));
     }
 
-    private List<TreeSet<Item>> matching(String attribute, WorkflowSearch search) {
+    private List<NavigableSet<Item>> matching(String attribute, WorkflowSearch search) {
         return bucketsOf(attribute).entrySet().stream()
                 .filter(each -> search.type() == null
                         || search.type().equals(each.getKey().type()))
@@ -96,13 +98,13 @@ final class SearchIndex {
         SearchPages.Position position = SearchPages.after(search);
         Item after = new Item(position.started(), new RunKey(position.type(), position.key()), search.attributes());
         long since = SearchPages.millis(search.since(), 0);
-        List<TreeSet<Item>> candidates = names(search.attributes()).stream()
+        List<NavigableSet<Item>> candidates = names(search.attributes()).stream()
                 .map(name -> matching(name, search))
                 .min(Comparator.comparingLong(
-                        sets -> sets.stream().mapToLong(TreeSet::size).sum()))
+                        sets -> sets.stream().mapToLong(NavigableSet::size).sum()))
                 .orElseGet(() -> matching(ALL, search));
         List<Item> found = new ArrayList<>();
-        for (TreeSet<Item> items : candidates) {
+        for (NavigableSet<Item> items : candidates) {
             int end = found.size() + max;
             // No stream, which would count the elements of the view.
             for (Item item : items.tailSet(after, false)) {

@@ -214,7 +214,7 @@ class RepairTest extends JournalFixture {
 
     @Test
     void aRetrySurvivesARestartOfAllNodes() throws Exception {
-        WorkflowHandle<String> run = failed("order", (wf, work) -> {
+        failed("order", (wf, work) -> {
             work.a("charge");
             callPartner(work);
             return wf.receive("end", String.class);
@@ -222,7 +222,7 @@ class RepairTest extends JournalFixture {
         cluster.sim()
                 .ids()
                 .forEach(id -> cluster.sim().node(id).administration().snapshot("muster-shard-0", LIMIT));
-        run = restartAll("order");
+        WorkflowHandle<String> run = restartAll("order");
         run.retry();
         reach(run, WorkflowState.WAITING);
         run = restartAll("order");
