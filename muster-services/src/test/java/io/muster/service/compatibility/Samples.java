@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +30,10 @@ final class Samples {
     static List<Object> of(Type type, String name) {
         if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
             return List.of(of(list.getActualTypeArguments()[0], name), List.of());
+        }
+        if (type instanceof ParameterizedType map && map.getRawType() == SortedMap.class) {
+            return List.of(new TreeMap<>(
+                    Map.of(name, of(map.getActualTypeArguments()[1], name).getFirst())));
         }
         Class<?> raw = (Class<?>) type;
         if (raw.isEnum()) {
