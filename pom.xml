@@ -66,6 +66,8 @@
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
     <msgpack.version>0.9.12</msgpack.version>
+    <jackson.version>2.22.3</jackson.version>
+    <yasson.version>3.0.4</yasson.version>
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>

@@ -511,6 +511,7 @@ public final class MusterNode implements AutoCloseable {
             MusterConfig.Reading reading = MusterConfig.read(properties::get, properties.keySet());
             reading.warnings().forEach(warning -> LOG.log(Level.WARNING, warning::toString));
             MusterConfig config = reading.orThrow();
+            NodeFactory.installed().prepare(config);
             Machines machines = Machines.of(groups, kinds);
             return MusterNode.start(
                     config, machines.with(serviceGroups.apply(config)), machines.kinds(), schema, storage);

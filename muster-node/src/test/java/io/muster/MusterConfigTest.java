@@ -19,6 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MusterConfigTest {
+    private static final Map<String, String> WITHOUT_COMPONENT = Map.of(
+            "muster.codec.json-types",
+            "com.carrier.Label",
+            "muster.checks.determinism",
+            "warn",
+            "muster.divergence",
+            "report");
+
     private static final String THREE = "n1=h1:9993,n2=h2:9993,n3=h3:9993";
 
     @Test
@@ -115,6 +123,7 @@ class MusterConfigTest {
                 Map.entry("muster.divergence", "report"),
                 Map.entry("muster.shutdown.timeout", "12s"),
                 Map.entry("muster.config.unknown", "warn"),
+                Map.entry("muster.codec.json-types", "com.carrier.Label"),
                 Map.entry("muster.checks.determinism", "warn")));
         all.putAll(everyLimit());
         return all;
@@ -208,7 +217,7 @@ class MusterConfigTest {
                 new MusterConfig.Health(MusterConfig.Readiness.QUORUM, Duration.ofSeconds(3), Duration.ofSeconds(33)),
                 config.health());
         assertEquals(Duration.ofSeconds(12), config.shutdownTimeout());
-        assertEquals(Map.of("muster.checks.determinism", "warn", "muster.divergence", "report"), config.beans());
+        assertEquals(WITHOUT_COMPONENT, config.beans());
         assertEquals(MusterConfig.Divergence.REPORT, config.divergence());
     }
 

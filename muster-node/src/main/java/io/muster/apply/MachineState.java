@@ -20,6 +20,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for saving and restoring a state machine, chosen once when the machine is wrapped. */
@@ -76,7 +77,8 @@ sealed interface MachineState {
         }
         ObjectState state = codecs.of(machine.getClass(), field -> true, "");
         if (!state.problems().isEmpty()) {
-            return new None(state.problems().get(0) + "; or override save and load");
+            return new None(state.problems().stream().map(Object::toString).collect(Collectors.joining("; "))
+                    + "; or override save and load");
         }
         try {
             return new ByFields(state.of(machine), () -> state.digest(machine));

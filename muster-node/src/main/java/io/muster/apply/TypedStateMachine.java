@@ -295,7 +295,14 @@ public final class TypedStateMachine implements CommandHandler {
 
     @Override
     public long release() {
-        return ReleaseFingerprint.of(machine.getClass());
+        // An earlier Muster has no digest of fields that it cannot encode, so its nodes must not compare with this one.
+        boolean laterTypes = state instanceof MachineState.ByFields
+                && !new Codecs()
+                        .original()
+                        .of(machine.getClass(), field -> true, "")
+                        .problems()
+                        .isEmpty();
+        return ReleaseFingerprint.of(machine.getClass()) + (laterTypes ? 1 : 0);
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class Codecs {
     private final Map<Class<?>, Shape<Object>> foreign = new HashMap<>();
     private final Map<Resolved, Shape<?>> known = new HashMap<>();
     private final @Nullable JsonTypes json;
-    private @Nullable Codecs ofExceptions;
+    private @Nullable Codecs original;
 
     /** With the {@link ValueCodec}s that the context class loader finds. */
     public Codecs() {
@@ -176,10 +176,17 @@ public final class Codecs {
      * @param where the method, for example {@code Stock.reserve}
      */
     public FailureCodec failures(List<Class<?>> declared, String where) {
-        if (ofExceptions == null) {
-            ofExceptions = new Codecs(foreign);
+        return FailureCodec.build(original(), declared, where);
+    }
+
+    /** Returns codecs that accept only the types that every release of Muster accepts. */
+    public Codecs original() {
+        Codecs made = original;
+        if (made == null) {
+            made = new Codecs(foreign);
+            original = made;
         }
-        return FailureCodec.build(ofExceptions, declared, where);
+        return made;
     }
 
     /**

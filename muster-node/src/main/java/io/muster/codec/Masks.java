@@ -86,7 +86,7 @@ final class Masks {
             if (present.contains(member.name())) {
                 boolean related = owner == null
                         ? shared > 0 || siblings == 0 || present.size() == 1
-                        : member.owner().equals(hash(owner)) || (2 * shared > siblings && 2 * shared >= present.size());
+                        : member.owner().equals(hash(owner)) || 2 * shared > siblings;
                 if (related) {
                     hidden.add(member.name());
                 }

@@ -41,7 +41,7 @@ final class ShapeBuilder {
     private final ClassShapes classes = new ClassShapes(this);
     private final List<CodecProblem> problems = new ArrayList<>();
 
-    /** Null for the fields of exceptions; see {@link Codecs#failures}. */
+    /** Null for {@link Codecs#original}. */
     private final @Nullable JsonTypes json;
 
     ShapeBuilder(Map<Resolved, Shape<?>> known, Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
@@ -50,7 +50,7 @@ final class ShapeBuilder {
         this.foreign = foreign;
     }
 
-    /** Returns whether all types of the manual's table are accepted, or only those that exceptions may hold. */
+    /** Returns whether all types of the manual's table are accepted, or only those of {@link Codecs#original}. */
     boolean allTypes() {
         return json != null;
     }

@@ -5,6 +5,7 @@ import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
+import io.muster.codec.Codecs;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogFailedException;
 import io.muster.log.ReadOnlyDevice;
@@ -41,6 +42,11 @@ public final class RuntimeFactory implements NodeFactory {
     }
 
     @Override
+    public void prepare(MusterConfig config) {
+        Codecs.configure(config);
+    }
+
+    @Override
     public CommandHandler typed(StateMachine<?, ?> machine) {
         return TypedStateMachine.of(machine);
     }
@@ -52,6 +58,7 @@ public final class RuntimeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
+        prepare(config);
         RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage).start();
         // A simulated node makes no progress while its caller waits here.
         if (environment.equals(NodeEnvironment.REAL)) {

@@ -48,6 +48,13 @@ public interface NodeFactory {
     CommandHandler typed(StateMachine<?, ?> machine);
 
     /**
+     * Applies the settings that {@link #typed} depends on.
+     *
+     * @param config the validated configuration
+     */
+    default void prepare(MusterConfig config) {}
+
+    /**
      * Opens the data directory, log and port and starts the threads, without waiting for a leader. Application code on
      * the applier runs with the context class loader of the calling thread.
      *

@@ -11,7 +11,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Date;
+import java.util.Calendar;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +115,7 @@ class CodecProblemsTest {
         single(new TypeOf<Optional<Optional<String>>>() {}.type(), Kind.NOT_ENCODABLE, "Optional<Optional<String>>");
         single(Orders.class, Kind.NOT_ENCODABLE, "Orders");
         single(new TypeOf<SortedSet<Order2>>() {}.type(), Kind.NOT_ENCODABLE, "SortedSet<Order2>");
-        assertEquals("Use java.time.Instant or LocalDate", advice(Date.class));
+        assertEquals("Use java.time.Instant or LocalDate", advice(Calendar.class));
         assertEquals("Use a plain field: writes are applied one at a time", advice(AtomicLong.class));
     }
 
@@ -141,8 +141,8 @@ class CodecProblemsTest {
     static final class NoDefault {
         final int value;
 
-        NoDefault(int value) {
-            this.value = value;
+        NoDefault(String text) {
+            this.value = text.length();
         }
     }
 

@@ -134,13 +134,13 @@ class ObjectStateTest {
 
     static final class Wrong {
         private final Lock lock = new ReentrantLock();
-        private Map<String, Object> any = new HashMap<>();
+        private Map<Long, Object> any = new HashMap<>();
 
         int size() {
             return any.size() + lock.hashCode();
         }
 
-        void replace(Map<String, Object> other) {
+        void replace(Map<Long, Object> other) {
             any = other;
         }
     }
@@ -149,7 +149,7 @@ class ObjectStateTest {
     void problemsNameTheFieldAndTheWayOut() {
         ObjectState state = state(Wrong.class);
         assertEquals(
-                List.of("NOT_ENCODABLE Wrong.lock: Lock", "OPEN_TYPE Wrong.any: Map<String, Object>"),
+                List.of("NOT_ENCODABLE Wrong.lock: Lock", "OPEN_TYPE Wrong.any: Map<Long, Object>"),
                 state.problems().stream().map(p -> p.kind() + " " + p.path()).toList());
         assertEquals(
                 "Remove it: writes are applied one at a time; or make Wrong.lock transient, if it is not state or you"

@@ -390,7 +390,9 @@ class RoundTripTest {
         TypeCodec<Page> codec = codecs.of(Page.class, "test");
         Page page = new Page(URI.create("http://a/"), List.of(URI.create("http://b/")));
         assertEquals(page, through(codec, page));
-        assertEquals(1, new Codecs(List.of()).problems(URI.class, "x").size());
+        assertArrayEquals(
+                codecs.of(byte[].class, "x").encode(new UriCodec().encode(page.address())),
+                codecs.of(URI.class, "x").encode(page.address()));
     }
 
     private static final class UriCodec implements ValueCodec<URI> {

@@ -144,7 +144,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1203 SameVariant.draw: parameter shape: Shape", StateMistakes.SameVariant.class),
                 c("MUSTER-1204 ThrowsLost.put: throws Lost", StateMistakes.ThrowsLost.class),
                 c("MUSTER-1205 RawList.put: parameter list: List", StateMistakes.RawList.class),
-                c("MUSTER-1205 ObjectMap.map: Map<String, Object>", StateMistakes.ObjectMap.class),
+                c("MUSTER-1205 ObjectMap.map: Map<Long, Object>", StateMistakes.ObjectMap.class),
                 c("MUSTER-1206 HoldsAccount.accounts: List<Account>", StateMistakes.HoldsAccount.class),
                 c("MUSTER-1601 Fires.put(): calls Event.fire", HookMistakes.Fires.class),
                 c("MUSTER-1602 OddHook.flush(long): is an @ApplyBatch with the wrong", HookMistakes.OddHook.class),

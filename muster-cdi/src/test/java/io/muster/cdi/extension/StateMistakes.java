@@ -115,15 +115,15 @@ final class StateMistakes {
 
     @Replicated
     public static class ObjectMap {
-        private final Map<String, Object> map = new HashMap<>();
+        private final Map<Long, Object> map = new HashMap<>();
     }
 
     /** A state class that can only be made full. */
     public static class Account {
         private final int balance;
 
-        public Account(int balance) {
-            this.balance = balance;
+        public Account(int credit, int debit) {
+            this.balance = credit - debit;
         }
     }
 

@@ -61,6 +61,7 @@ public final class DeploymentReader {
         Set<String> names = names();
         MusterConfig.Reading reading = MusterConfig.read(this::value, names);
         problems.add(reading);
+        reading.config().ifPresent(Codecs::configure);
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);

@@ -180,10 +180,15 @@ final class Delivery implements Activation.Job {
 
     private InboxCommand failed(Throwable thrown) {
         int delivery = message.failures() + 1;
-        Driver.LOG.log(
-                delivery == 1 ? Level.WARNING : Level.DEBUG,
-                "MUSTER-0860 delivery " + delivery + " of " + this + " failed",
-                thrown);
+        List<String> secrets =
+                method.arguments().secrets(message.call().arguments().array());
+        Level level = delivery == 1 ? Level.WARNING : Level.DEBUG;
+        String line = "MUSTER-0860 delivery " + delivery + " of " + this + " failed";
+        if (secrets.isEmpty()) {
+            Driver.LOG.log(level, line, thrown);
+        } else {
+            Driver.LOG.log(level, line + ": " + MessageSecrets.stackTrace(thrown, secrets));
+        }
         if (entity.type().concurrency() == 1) {
             // The failure may have left the fields half changed.
             entity.reset();
@@ -194,7 +199,9 @@ final class Delivery implements Activation.Job {
         Activation.Waiting resumed = dead || lastTurn == null ? null : lastTurn.timedOutWait();
         worker.change(() -> entity.resumedWait = resumed);
         return new InboxCommand.Failed(
-                message.id(), Names.shown(UserFailures.describe(thrown), 500), dead ? -1 : backoff);
+                message.id(),
+                Names.shown(MessageSecrets.masked(UserFailures.describe(thrown), secrets), 500),
+                dead ? -1 : backoff);
     }
 
     /** An entity that waits for this message, or for one behind it, would still wait at the next delivery. */

@@ -108,7 +108,7 @@ public final class EntityModel {
                     method,
                     rpc,
                     component,
-                    codecs.arguments(variables.resolve(method.getGenericParameterTypes()), names, where),
+                    codecs.arguments(method, variables.resolve(method.getGenericParameterTypes()), names, where),
                     result == void.class ? null : codecs.of(variables.resolve(result), where + ": result"),
                     codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where));
             method.setAccessible(true);

@@ -171,6 +171,13 @@ final class EntityService implements ClusterEntities {
         return deleted;
     }
 
+    /** Returns whether this node knows that the method of a message takes a sensitive value. */
+    boolean isSensitive(StoredMessage message) {
+        EntityModel model = registry.find(message.type());
+        RpcMethod method = model == null ? null : model.method(message.method());
+        return method != null && !method.arguments().sensitiveFields().isEmpty();
+    }
+
     private List<StoredMessage> list(
             ShardId shard, StoredMessage.State state, String after, @Nullable Address to, int limit) {
         InboxQueries.Page page = new InboxQueries.Page(state, after, to, limit);

@@ -5,6 +5,7 @@ import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.entity.internal.MessageSecrets;
 import io.muster.service.internal.Names;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
@@ -157,7 +158,8 @@ record ServiceRoutes(Services services) {
                         "state after limit",
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
-                        in -> entities().messages(state(in), in.text("after"), in.number("limit", 100))),
+                        in -> MessageSecrets.withheld(
+                                entities(), entities().messages(state(in), in.text("after"), in.number("limit", 100)))),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,7 @@ public final class Payloads {
 
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
     synchronized TypeCodec<Object> codec(Type type, String where) {
-        check(type, where);
+        refuse(codecs.problems(type, where));
         TypeCodec<Object> codec = codecs.of(type, where);
         sensitive.addAll(codec.sensitiveFields());
         return codec;
@@ -80,9 +81,10 @@ public final class Payloads {
         Type[] types = variables.resolve(method.getGenericParameterTypes());
         String[] names =
                 Stream.of(method.getParameters()).map(Parameter::getName).toArray(String[]::new);
-        for (int i = 0; i < types.length; i++) {
-            check(types[i], where + "(" + names[i] + ")");
-        }
+        refuse(IntStream.range(0, types.length)
+                .mapToObj(i -> codecs.problems(types[i], where + "(" + names[i] + ")"))
+                .flatMap(List::stream)
+                .toList());
         ArgumentsCodec codec = codecs.arguments(method, types, names, where);
         sensitive.addAll(codec.sensitiveFields());
         return codec;
@@ -97,10 +99,10 @@ public final class Payloads {
         return codecs.failures(List.of(type), type.getSimpleName());
     }
 
-    private void check(Type type, String where) {
-        List<CodecProblem> problems = codecs.problems(type, where);
+    private static void refuse(List<CodecProblem> problems) {
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(problems.getFirst().toString());
+            throw new IllegalArgumentException(
+                    problems.stream().map(CodecProblem::toString).collect(Collectors.joining("\n")));
         }
     }
 
