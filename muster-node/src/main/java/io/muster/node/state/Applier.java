@@ -149,6 +149,7 @@ public final class Applier implements Duty {
         if (!task.state.covers(wanted)) {
             restore(task.group, task.state, task.mark);
             snapshots.restored(task.group, task.state, task.mark, now);
+            captures.installed(task.group);
         }
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
     }

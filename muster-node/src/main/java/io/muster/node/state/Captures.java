@@ -53,6 +53,23 @@ final class Captures {
         groups.remove(group);
     }
 
+    /**
+     * Fails the captures that wait for an index, after the group has loaded another node's snapshot. That node was not
+     * told to keep data for the backup.
+     */
+    void installed(int group) {
+        List<Open> all = groups.get(group);
+        if (all == null) {
+            return;
+        }
+        for (Open open : all) {
+            if (!open.started && open.capture.index() != Capture.CURRENT) {
+                open.capture.miss();
+                open.capture.release();
+            }
+        }
+    }
+
     boolean isEmpty() {
         return groups.isEmpty();
     }

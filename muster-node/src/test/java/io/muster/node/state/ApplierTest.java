@@ -115,6 +115,15 @@ class ApplierTest {
     }
 
     @Test
+    void aCaptureIsMissedIfTheLeadersSnapshotBringsItsIndex() throws IOException {
+        Capture capture = capture();
+        capture.at(10);
+        applier.tasks().offer(new ApplyTask.Restore(1, state, snapshot(10)));
+        applier.doWork(0);
+        assertEquals(false, capture.stored().getNow(true));
+    }
+
+    @Test
     void aCaptureWithoutAnIndexLapses() {
         Capture capture = capture();
         assertEquals(true, capture.ready().getNow(false));
