@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.ApplyContext;
 import io.muster.Member;
 import io.muster.NotReadyException;
 import io.muster.service.internal.Driver;
@@ -16,6 +17,9 @@ final class ShardUpgrader {
     /** A rolling restart takes a while, and needs no warning. */
     private static final Duration WARN_AFTER = Duration.ofMinutes(10);
 
+    /** See {@link ApplyContext#recovery()}. */
+    private static final long FIRST_TIMED_RECOVERY = 1_000_000;
+
     private final Shards shards;
     private final MemberLevels levels;
     private final long warnAt;
@@ -30,7 +34,8 @@ final class ShardUpgrader {
     /** Upgrades the shard of a tenure if it can, tells the tenure its level, and records what that level needs. */
     void step(ShardTenure tenure) {
         if (tenure.level() < ShardState.LEVEL) {
-            if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL && allConfirm()) {
+            if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL
+                    && (excludesOldMembers(tenure) || allConfirm())) {
                 upgrade(tenure.id());
             }
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
@@ -42,6 +47,11 @@ final class ShardUpgrader {
                     new ShardCommand.SetKeyWindow(window),
                     shards.options().withForward(false));
         }
+    }
+
+    /** A node of command level 1 cannot join after such a recovery, so an absent member must not delay level 2. */
+    private static boolean excludesOldMembers(ShardTenure tenure) {
+        return tenure.level() < 2 && ApplyContext.recoveryOf(tenure.term()) >= FIRST_TIMED_RECOVERY;
     }
 
     private void upgrade(ShardId shard) {
