@@ -77,6 +77,26 @@ class OpenTelemetryBindingTest {
     }
 
     @Test
+    void aSpanContinuesTheTraceOfAStoredParent() {
+        Library library = new Library();
+        Tracer tracer = new OpenTelemetryTracer(library.sdk);
+        Tracer.Span request = tracer.start("request/1", "request", Map.of());
+        Runnable leave = request.activate();
+        String parent = tracer.traceParent();
+        leave.run();
+        request.end(null);
+
+        tracer.start(parent, "workflow/7", "step", Map.of()).end(null);
+        tracer.start("no trace parent", "workflow/7", "other step", Map.of()).end(null);
+
+        Map<String, SpanData> spans = library.spans();
+        assertEquals(spans.get("request").getTraceId(), spans.get("step").getTraceId());
+        assertEquals(spans.get("request").getSpanId(), spans.get("step").getParentSpanId());
+        assertNotEquals(
+                spans.get("request").getTraceId(), spans.get("other step").getTraceId());
+    }
+
+    @Test
     void aWriteIsOneTraceThatLinksToItsRequestAndMetricsHaveTheirTypes() {
         try (Container application = Container.of(Tally.class, Library.class)) {
             Library library = application.get(Library.class);
