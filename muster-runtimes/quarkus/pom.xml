@@ -81,6 +81,16 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The application would refuse this build's own muster.* properties as unknown keys. -->
+          <argLine>${test.jvm.args} --add-opens=java.base/java.lang.invoke=ALL-UNNAMED</argLine>
+          <systemPropertyVariables combine.self="override">
+            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
         <version>${quarkus.version}</version>
