@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,6 +33,15 @@ record Output(PrintWriter out, PrintWriter err, BooleanSupplier json) {
 
     void done(String text) {
         result(Map.of("done", true), text);
+    }
+
+    void line(String text) {
+        out.println(plain(text));
+    }
+
+    /** Prints JSON text, with or without {@code --json}. */
+    void json(String text) {
+        result(Objects.requireNonNullElse(Json.parseExactly(text), Optional.empty()), text);
     }
 
     void note(String text) {

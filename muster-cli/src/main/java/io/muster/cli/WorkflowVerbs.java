@@ -1,25 +1,21 @@
 package io.muster.cli;
 
-import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.management.WorkflowOperations;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verb {@code workflows}. */
 @Command(name = "workflows", description = "Lists or controls workflow executions.")
-final class WorkflowVerbs implements Runnable {
-    private static final String[] COLUMNS = {"type", "key", "state", "steps", "updated", "waiting=waitingFor", "failure"
-    };
-
-    private final CommonOptions cli;
-
+final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
     @Option(names = "--type", paramLabel = "TYPE", description = "Only this workflow.")
     String type = "";
 
@@ -37,48 +33,131 @@ final class WorkflowVerbs implements Runnable {
     int limit = 100;
 
     WorkflowVerbs(CommonOptions cli) {
-        this.cli = cli;
+        super(cli);
     }
 
     @Override
     public void run() {
-        WorkflowPage page = cli.client()
+        print(cli.client()
                 .workflows(WorkflowQuery.ALL
                         .withType(type)
                         .withState(state)
                         .withKeyPrefix(prefix)
                         .withCursor(after)
-                        .withLimit(limit));
+                        .withLimit(limit)));
+    }
+
+    private void print(WorkflowPage page) {
         cli.output.either(page, () -> {
-            cli.output.table(page.executions(), COLUMNS);
+            cli.output.table(page.executions(), ExecutionReport.COLUMNS.toArray(String[]::new));
             if (!page.cursor().isEmpty()) {
                 cli.output.note("there are more: add --after=" + page.cursor());
             }
         });
     }
 
-    @Command(name = "show", description = "Shows an execution and its steps.")
-    void show(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
-        WorkflowInfo info = cli.client().workflow(name, key);
-        List<HistoryEntry> history = cli.client().history(name, key);
-        cli.output.either(Map.of("execution", info, "history", history), () -> {
-            cli.output.table(List.of(info), COLUMNS);
-            cli.output.out().println();
-            cli.output.table(history, "slot", "kind", "name", "outcome", "attempts", "time", "failure");
+    /** A filter before the verb would be ignored, and a repair would then reach more than was meant. */
+    private void refuseEarlyFilter() {
+        if (state != null || !(type + prefix + after).isEmpty()) {
+            throw new IllegalArgumentException("put the filter after the verb, as in: workflows retry --type order");
+        }
+    }
+
+    @Command(name = "search", description = "Lists executions, the latest start first.")
+    void search(
+            @Mixin WorkflowFilter filter,
+            @Option(names = "--limit", paramLabel = "N", defaultValue = "100", description = "The page size.") int size) {
+        refuseEarlyFilter();
+        print(operations().search(filter.search().withLimit(size)));
+    }
+
+    @Command(name = "counts", description = "Counts the executions by type and state.")
+    void counts() {
+        cli.output.table(operations().counts(), "type", "state", "count");
+    }
+
+    @Command(name = "types", description = "Lists the workflows with the types of their inputs and signals.")
+    void types() {
+        List<WorkflowOperations.Signature> types = operations().types();
+        cli.output.either(types, () -> types.forEach(each -> {
+            cli.output.line(each.type() + "(" + each.input() + ")");
+            each.signals().forEach((name, classes) -> cli.output.line("  " + name + ": " + String.join(" or ", classes)));
+        }));
+    }
+
+    @Command(name = "show", description = "Shows an execution, its steps and their values.")
+    void show(
+            @Parameters(paramLabel = "TYPE") String name,
+            @Parameters(paramLabel = "KEY") String key,
+            @Option(names = "--stack-traces", description = "Also prints stack traces.") boolean stackTraces) {
+        new ExecutionReport(cli.output, operations().details(name, key)).print(stackTraces);
+    }
+
+    @Command(name = "published", description = "Shows the values that an execution has published.")
+    void published(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
+        Map<String, String> values = operations().published(name, key);
+        cli.output.either(ExecutionReport.values(values), () -> values.forEach((each, json) ->
+                cli.output.line(each + ": " + (json.isEmpty() ? "(only administrators see values)" : json))));
+    }
+
+    @Command(name = "export", description = "Prints the history for a replay in a test. It masks no value.")
+    void export(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
+        cli.output.out().print(operations().export(name, key));
+        if (cli.output.out().checkError()) {
+            throw new IllegalStateException("cannot write to standard output");
+        }
+    }
+
+    @Command(name = "retry", description = "Continues failed or parked executions from their failed steps.")
+    void retry(
+            @Mixin WorkflowTarget target,
+            @Option(names = "--from", paramLabel = "SLOT", description = "Runs the steps from this one on again.")
+                    @Nullable Integer slot) throws InterruptedException {
+        refuseEarlyFilter();
+        if (slot != null) {
+            target.requireOne("--from");
+        }
+        target.apply(cli, WorkflowSearch.Action.RETRY, "the execution continues", (name, key) -> {
+            if (slot == null) {
+                operations().retry(name, key);
+            } else {
+                operations().retry(name, key, slot);
+            }
         });
     }
 
-    @Command(name = "cancel", description = "Cancels an execution; its compensations run.")
-    void cancel(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
-        cli.output.change("the cancellation is requested", () -> cli.client().cancelWorkflow(name, key));
+    @Command(name = "restart", description = "Runs a closed or parked execution again from the top.")
+    void restart(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
+        cli.output.change("the execution is restarted", () -> operations().restart(name, key));
     }
 
-    @Command(name = "terminate", description = "Ends an execution without compensations.")
+    @Command(name = "delete", description = "Deletes a closed execution, so that its key is free.")
+    void delete(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
+        cli.output.change("the execution is deleted", () -> operations().delete(name, key));
+    }
+
+    @Command(name = "cancel", description = "Cancels executions; their compensations run.")
+    void cancel(@Mixin WorkflowTarget target) throws InterruptedException {
+        if (target.name == null) {
+            refuseEarlyFilter();
+        }
+        target.apply(cli, WorkflowSearch.Action.CANCEL, "the cancellation is requested",
+                (name, key) -> cli.client().cancelWorkflow(name, key));
+    }
+
+    @Command(name = "terminate", description = "Ends executions without compensations.")
     void terminate(
-            @Parameters(paramLabel = "TYPE") String name,
-            @Parameters(paramLabel = "KEY") String key,
-            @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "") String reason) {
-        cli.output.change("the execution is terminated", () -> cli.client().terminateWorkflow(name, key, reason));
+            @Mixin WorkflowTarget target,
+            @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "") String reason)
+            throws InterruptedException {
+        if (target.name == null) {
+            refuseEarlyFilter();
+        }
+        if (!reason.isEmpty()) {
+            target.requireOne("--reason");
+        }
+        target.apply(cli, WorkflowSearch.Action.TERMINATE, "the execution is terminated",
+                (name, key) -> cli.client().terminateWorkflow(name, key, reason));
     }
 
     @Command(name = "resume", description = "Replays a parked execution.")

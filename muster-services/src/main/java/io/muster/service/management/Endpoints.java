@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,6 +44,13 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         RUNS,
         STARTS,
         SILENT
+    }
+
+    /** A parameter that holds JSON. It goes in the body, so that no access log has it. */
+    record Value(String json) {
+        Value {
+            Json.parseExactly(json);
+        }
     }
 
     static URI address(String text) {
@@ -77,9 +85,21 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         read(open("POST", path, parameters), parsed -> Json.as(parsed, Map.class));
     }
 
+    <T> T post(Class<T> type, String path, @Nullable Object... parameters) {
+        return read(open("POST", path, parameters), parsed -> Json.as(parsed, type));
+    }
+
+    String download(String path, @Nullable Object... parameters) {
+        return readText(open("POST", path, parameters), text -> text);
+    }
+
     private <T> T read(InputStream body, Function<@Nullable Object, T> convert) {
+        return readText(body, text -> convert.apply(Json.parseExactly(text)));
+    }
+
+    private <T> T readText(InputStream body, Function<String, T> convert) {
         try {
-            return convert.apply(Json.parse(text(body)));
+            return convert.apply(text(body));
         } catch (IOException | IllegalArgumentException e) {
             throw new ManagementException(
                     0,
@@ -91,7 +111,11 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
 
     private static String text(InputStream body) throws IOException {
         try (body) {
-            return new String(body.readNBytes(BODY_MAX), StandardCharsets.UTF_8);
+            byte[] bytes = body.readNBytes(BODY_MAX + 1);
+            if (bytes.length > BODY_MAX) {
+                throw new IOException("it has more than " + BODY_MAX + " bytes");
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
         }
     }
 
@@ -195,20 +219,32 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
                 .append("?timeout=")
                 .append(timeout.toMillis())
                 .append("ms");
+        StringJoiner body = new StringJoiner(",", "{", "}").setEmptyValue("");
         for (int i = 0; i < parameters.length; i += 2) {
             Object value = parameters[i + 1];
-            if (value != null) {
-                target.append('&')
-                        .append(parameters[i])
-                        .append('=')
-                        .append(URLEncoder.encode(value.toString(), StandardCharsets.UTF_8)
-                                .replace("+", "%20"));
+            if (value instanceof Value document) {
+                body.add(Json.write(parameters[i]) + ":" + document.json());
+            } else if (value != null) {
+                for (Object each : value instanceof List<?> several ? several : List.of(value)) {
+                    target.append('&')
+                            .append(parameters[i])
+                            .append('=')
+                            .append(URLEncoder.encode(each.toString(), StandardCharsets.UTF_8)
+                                    .replace("+", "%20"));
+                }
             }
         }
         HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(target.toString()))
-                .method(method, HttpRequest.BodyPublishers.noBody())
+                .method(
+                        method,
+                        body.length() == 0
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofString(body.toString()))
                 .header("Muster-Request", "client")
                 .timeout(timeout.plus(MARGIN));
+        if (body.length() > 0) {
+            request.header("Content-Type", "application/json");
+        }
         if (!token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);
         }

@@ -34,6 +34,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -328,9 +329,17 @@ public final class ManagementClient implements AutoCloseable {
         return endpoints.get(WorkflowInfo.class, "workflows/execution", "type", type, "key", key);
     }
 
-    /** Returns the recorded steps of an execution. */
+    /** {@return the calls that search, inspect, repair, start and ask executions} */
+    public WorkflowOperations workflowOperations() {
+        return new WorkflowOperations(endpoints);
+    }
+
+    /** Returns the recorded steps of an execution, without those that a retry or a restart has replaced. */
     public List<HistoryEntry> history(String type, String key) {
-        return endpoints.list(HistoryEntry.class, "workflows/history", "type", type, "key", key);
+        return endpoints.list(Map.class, "workflows/history", "type", type, "key", key).stream()
+                .filter(step -> !Boolean.TRUE.equals(step.get("replaced")))
+                .map(step -> Json.as(step, HistoryEntry.class))
+                .toList();
     }
 
     /** Asks an execution to cancel and to run its compensations. */

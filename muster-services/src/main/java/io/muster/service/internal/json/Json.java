@@ -21,10 +21,19 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
     private Json() {}
 
+    /** A number that is written as it was read, because neither a long nor a double keeps all digits. */
+    record Digits(String text) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     /** Returns a value as one line of JSON. An empty {@link Optional} is null, and an unknown type is its text. */
     public static String write(@Nullable Object value) {
         return switch (tree(value)) {
             case null -> "null";
+            case Digits digits -> digits.text();
             case Boolean bool -> bool.toString();
             case Number number when Double.isFinite(number.doubleValue()) -> number.toString();
             case Map<?, ?> map ->
@@ -40,6 +49,7 @@ public final class Json {
         return switch (value) {
             case null -> null;
             case Optional<?> optional -> tree(optional.orElse(null));
+            case Digits digits -> digits;
             case Record record -> fields(record);
             default -> value;
         };
@@ -76,7 +86,12 @@ public final class Json {
 
     /** Parses text into maps, lists and scalars, or throws {@link IllegalArgumentException}. */
     public static @Nullable Object parse(String text) {
-        return new JsonParser(text).document();
+        return new JsonParser(text, false).document();
+    }
+
+    /** Like {@link #parse}, but a number that is no long keeps its digits, so that {@link #write} repeats it. */
+    public static @Nullable Object parseExactly(String text) {
+        return new JsonParser(text, true).document();
     }
 
     /** Converts a parsed value to a record or scalar, or throws {@link IllegalArgumentException}. */

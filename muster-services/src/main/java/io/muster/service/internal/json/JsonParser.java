@@ -1,5 +1,6 @@
 package io.muster.service.internal.json;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -15,10 +16,12 @@ final class JsonParser {
     private static final Pattern LITERAL = Pattern.compile("true|false|null|-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
 
     private final String text;
+    private final boolean exact;
     private int at;
 
-    JsonParser(String text) {
+    JsonParser(String text, boolean exact) {
         this.text = text;
+        this.exact = exact;
     }
 
     @Nullable
@@ -59,11 +62,15 @@ final class JsonParser {
         return switch (word) {
             case "null" -> null;
             case "true", "false" -> Boolean.valueOf(word);
-            default ->
-                literal.group(1) == null && literal.group(2) == null
-                        ? (Object) Long.valueOf(word)
-                        : (Object) Double.valueOf(word);
+            default -> number(word, literal.group(1) == null && literal.group(2) == null);
         };
+    }
+
+    private Object number(String word, boolean whole) {
+        if (exact && !(whole && word.length() <= 20 && new BigInteger(word).bitLength() < Long.SIZE)) {
+            return new Json.Digits(word);
+        }
+        return whole ? (Object) Long.valueOf(word) : (Object) Double.valueOf(word);
     }
 
     private void items(char end, Runnable item) {

@@ -7,18 +7,31 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The checked parameters of a request, from its query and from a JSON object in its body. */
 final class Arguments {
     private static final int BODY_MAX = 16 << 10;
+    private static final int VALUES_MAX = 2 << 20;
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
+    /** The parameters that hold JSON. Monitors read the audit trail, so they are kept apart from it. */
+    private static final Set<String> JSON = Set.of("input", "value");
+
+    private static final String ATTRIBUTE = "attribute";
+
+    private final Map<String, String> documents = new TreeMap<>();
+    final Map<String, String> attributes = new TreeMap<>();
     final Map<String, String> values = new TreeMap<>();
     final ApiRequest request;
     final Access.Caller caller;
@@ -38,47 +51,98 @@ final class Arguments {
                         parts.length == 1 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
             }
         }
-        body().forEach((name, value) -> {
-            if (value instanceof Map || value instanceof List) {
-                throw new Rejection(
-                        400, "'" + Names.shown(String.valueOf(name), 40) + "' must be a string, number or boolean");
-            }
-            put(route, String.valueOf(name), Objects.toString(value, ""));
-        });
-        for (String name : route.parameters()) {
-            if (name.endsWith("!") && text(name.replace("!", "")).isEmpty()) {
-                throw new Rejection(
-                        400, "the parameter '" + name.replace("!", "") + "' is missing: add it to the query");
+        body(route.takes("value") ? VALUES_MAX : BODY_MAX)
+                .forEach((name, value) -> putMember(route, String.valueOf(name), value));
+        for (String declared : route.parameters()) {
+            String name = declared.replace("!", "");
+            if (declared.endsWith("!") && text(name).isEmpty() && json(name).isEmpty()) {
+                throw new Rejection(400, "the parameter '" + name + "' is missing: add it to the query");
             }
         }
     }
 
-    private Map<?, ?> body() {
+    private void putMember(Route route, String name, @Nullable Object value) {
+        if (JSON.contains(name)) {
+            put(route, name, Json.write(value));
+        } else if (name.equals(ATTRIBUTE) && value instanceof Map<?, ?> pairs) {
+            pairs.forEach((attribute, text) -> put(route, name, attribute + "=" + scalar(name, text)));
+        } else if (name.equals(ATTRIBUTE) && value instanceof List<?> pairs) {
+            pairs.forEach(pair -> put(route, name, scalar(name, pair)));
+        } else {
+            put(route, name, scalar(name, value));
+        }
+    }
+
+    private static String scalar(String name, @Nullable Object value) {
+        if (value instanceof Map || value instanceof List) {
+            throw new Rejection(400, "'" + Names.shown(name, 40) + "' must be a string, number or boolean");
+        }
+        return Objects.toString(value, "");
+    }
+
+    private Map<?, ?> body(int max) {
         try {
-            byte[] bytes = request.body().readNBytes(BODY_MAX + 1);
-            if (bytes.length > BODY_MAX) {
-                throw new Rejection(413, "the body has more than " + BODY_MAX + " bytes");
+            byte[] bytes = request.body().readNBytes(max + 1);
+            if (bytes.length > max) {
+                throw new Rejection(413, "the body has more than " + max + " bytes");
             }
             String text = new String(bytes, StandardCharsets.UTF_8).strip();
             if (!text.isEmpty() && !text.startsWith("{")) {
                 throw new Rejection(400, "the body is no JSON object: send one, or put the parameters in the query");
             }
-            return text.isEmpty() ? Map.of() : Json.as(Json.parse(text), Map.class);
+            return text.isEmpty() ? Map.of() : Json.as(Json.parseExactly(text), Map.class);
         } catch (IOException e) {
             throw new Rejection(400, "cannot read the body: " + e.getMessage());
         }
     }
 
     private void put(Route route, String name, String value) {
-        if (route.parameters().stream()
-                .noneMatch(known -> known.replace("!", "").equals(name))) {
+        if (!route.takes(name)) {
             throw new Rejection(
                     400,
                     "'" + Names.shown(name, 40) + "' is no parameter of this route: use "
                             + String.join(", ", route.parameters()).replace("!", ""));
         }
-        if (values.put(name, value) != null) {
+        if (name.equals(ATTRIBUTE)) {
+            putAttribute(value);
+        } else if ((JSON.contains(name) ? documents : values).put(name, value) != null) {
             throw new Rejection(400, "the parameter '" + name + "' is given twice");
+        }
+    }
+
+    private void putAttribute(String pair) {
+        String[] parts = pair.split("=", 2);
+        if (parts.length < 2) {
+            throw new Rejection(400, "'" + Names.shown(pair, 40) + "' is no attribute: use name=value");
+        } else if (attributes.put(parts[0], parts[1]) != null) {
+            throw new Rejection(400, "the attribute '" + Names.shown(parts[0], 40) + "' is given twice");
+        }
+        values.merge(ATTRIBUTE, Names.shown(pair, 320), (earlier, next) -> Names.shown(earlier + " " + next, 1000));
+    }
+
+    /** Returns a value of the application as JSON, or the empty string if it is absent. */
+    String json(String name) {
+        return documents.getOrDefault(name, "");
+    }
+
+    Optional<String> optional(String name) {
+        return Optional.of(text(name)).filter(text -> !text.isEmpty());
+    }
+
+    Optional<Instant> instant(String name) {
+        try {
+            // An unescaped plus in a query arrives as a space.
+            return optional(name).map(text -> OffsetDateTime.parse(text.strip().replace(' ', '+')).toInstant());
+        } catch (DateTimeParseException e) {
+            throw invalid(name, "a time such as 2026-01-31T12:00:00Z");
+        }
+    }
+
+    Optional<Duration> duration(String name) {
+        try {
+            return optional(name).map(MusterConfig::duration);
+        } catch (IllegalArgumentException e) {
+            throw invalid(name, "a duration such as 90s or 2h");
         }
     }
 

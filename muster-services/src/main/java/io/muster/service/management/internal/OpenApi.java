@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Builds the OpenAPI description from the routes and the records that they return. */
 final class OpenApi {
     private static final Map<String, String> PARAMETERS = Map.of(
-            "timeout", "Limit of a change of members or leaders, a snapshot or a backup, such as 10s; 30s by default.",
+            "timeout", "Limit of a change of members or leaders, a snapshot, a backup or a request; 30s by default.",
             "group", "A group name.",
+            "attribute", "name=value; it may be repeated.",
+            "input", "JSON text in the query, or any value as a member of the body.",
+            "value", "JSON text in the query, or any value as a member of the body.",
+            "deadline", "A time such as 2026-01-31T12:00:00Z, or a duration after the delay.",
             "after", "Where the previous page or stream ended.",
             "limit", "The page size, 1 to 1000; 100 by default.",
             "node", "The id of the node that receives the request.",
@@ -88,8 +92,8 @@ final class OpenApi {
         String name = declared.replace("!", "");
         String type =
                 switch (name) {
-                    case "limit", "weight" -> "integer";
-                    case "learner" -> "boolean";
+                    case "limit", "weight", "slot" -> "integer";
+                    case "learner", "dryRun", "all" -> "boolean";
                     default -> "string";
                 };
         return object(
@@ -121,12 +125,14 @@ final class OpenApi {
                 Map<String, Object> schema = schema(component.getGenericType());
                 properties.put(
                         component.getName(),
-                        component.getAnnotatedType().isAnnotationPresent(Nullable.class) ? nullable(schema) : schema);
+                        component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !schema.isEmpty() ? nullable(schema) : schema);
             }
             schemas.put(raw.getSimpleName(), object("type", "object", "properties", properties));
             return object("$ref", "#/components/schemas/" + raw.getSimpleName());
         } else if (raw.isEnum()) {
             return object("type", "string", "enum", List.of(raw.getEnumConstants()));
+        } else if (raw == Object.class) {
+            return object();
         } else if (raw == Instant.class) {
             return object("type", "string", "format", "date-time");
         } else if (raw == int.class || raw == long.class) {

@@ -30,11 +30,20 @@ record Route(
         return new Route("GET", path, summary, names(parameters), element, true, action::apply);
     }
 
+    static Route post(
+            String path, String parameters, String summary, Class<?> result, Function<Arguments, Object> action) {
+        return new Route("POST", path, summary, names(parameters), result, false, action);
+    }
+
     static Route change(String path, String parameters, String summary, Consumer<Arguments> action) {
         return new Route("POST", path, summary, names(parameters), Map.class, false, arguments -> {
             action.accept(arguments);
             return Map.of("done", true);
         });
+    }
+
+    boolean takes(String name) {
+        return parameters.contains(name) || parameters.contains(name + "!");
     }
 
     static List<String> names(String parameters) {

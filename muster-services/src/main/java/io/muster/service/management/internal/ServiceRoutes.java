@@ -14,12 +14,6 @@ import io.muster.service.schedule.ScheduleStatus;
 import io.muster.service.schedule.TaskStatus;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
-import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.WorkflowExecution;
-import io.muster.service.workflow.WorkflowInfo;
-import io.muster.service.workflow.WorkflowPage;
-import io.muster.service.workflow.WorkflowQuery;
-import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +22,7 @@ import java.util.stream.Stream;
 /** The routes of the services. Those of a service that this node does not run answer 404. */
 record ServiceRoutes(Services services) {
     List<Route> routes() {
-        return Stream.of(tasks(), workflowRoutes(), topicRoutes(), deadLetters(), entityStates())
+        return Stream.of(tasks(), new WorkflowRoutes(this::workflows).routes(), topicRoutes(), deadLetters(), entityStates())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -74,51 +68,6 @@ record ServiceRoutes(Services services) {
                         .trigger(in.text("name"))));
     }
 
-    private List<Route> workflowRoutes() {
-        return List.of(
-                Route.get(
-                        "workflows",
-                        "type state prefix after limit",
-                        "Lists executions by type and key.",
-                        WorkflowPage.class,
-                        in -> workflows()
-                                .list(WorkflowQuery.ALL
-                                        .withType(in.text("type"))
-                                        .withState(in.choice("state", WorkflowState.class)
-                                                .orElse(null))
-                                        .withKeyPrefix(in.text("prefix"))
-                                        .withCursor(in.text("after"))
-                                        .withLimit(in.number("limit", 100)))),
-                Route.get(
-                        "workflows/execution",
-                        "type! key!",
-                        "Describes an execution.",
-                        WorkflowInfo.class,
-                        in -> execution(in).describe()),
-                Route.list(
-                        "workflows/history",
-                        "type! key!",
-                        "Lists the steps of an execution.",
-                        HistoryEntry.class,
-                        in -> execution(in).history()),
-                Route.change(
-                        "workflows/cancel",
-                        "type! key!",
-                        "Cancels an execution; its compensations run.",
-                        in -> execution(in).cancel()),
-                Route.change(
-                        "workflows/terminate",
-                        "type! key! reason",
-                        "Ends an execution without compensations.",
-                        in -> execution(in)
-                                .terminate(
-                                        in.text("reason").isEmpty()
-                                                ? "terminated by " + in.caller.name()
-                                                : in.text("reason"))),
-                Route.change("workflows/resume", "type! key!", "Replays a parked execution.", in -> execution(in)
-                        .resume()));
-    }
-
     private List<Route> topicRoutes() {
         return List.of(
                 Route.list(
@@ -158,8 +107,8 @@ record ServiceRoutes(Services services) {
                         "state after limit",
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
-                        in -> MessageSecrets.withheld(
-                                entities(), entities().messages(state(in), in.text("after"), in.number("limit", 100)))),
+                        in -> entities().messages(state(in), in.text("after"), in.number("limit", 100)).stream()
+.map(message -> in.caller.level() == Access.Level.ADMIN ? message : withoutArguments(message)).toList()),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",
@@ -170,6 +119,11 @@ record ServiceRoutes(Services services) {
                         "id! state",
                         "Deletes a dead letter, or a stored message in another state.",
                         in -> found(entities().drop(in.text("id"), state(in)), in)));
+    }
+
+    private static StoredMessage withoutArguments(StoredMessage message) {
+        return new StoredMessage(message.messageId(), message.type(), message.entityId(), message.method(), "",
+                message.state(), message.since(), message.deliveries(), message.failure());
     }
 
     private List<Route> entityStates() {
@@ -213,10 +167,6 @@ record ServiceRoutes(Services services) {
 
     private Workflows workflows() {
         return with(Service.WORKFLOWS).workflows();
-    }
-
-    private WorkflowExecution execution(Arguments in) {
-        return workflows().execution(in.text("type"), in.text("key"));
     }
 
     private Services with(Service service) {

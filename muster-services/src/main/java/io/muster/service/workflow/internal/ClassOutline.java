@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.service.internal.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,7 +19,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The parts of a class file that the workflow engines need at run time: its checksum, the classes that it names, and
- * its {@code catch} clauses. It decodes no instruction. See chapter 4 of the JVM specification for the format.
+ * its methods with their {@code catch} clauses. It decodes no instruction.
+ * See chapter 4 of the JVM specification for the format.
  */
 final class ClassOutline {
     private static final int BYTES_MAX = 16 << 20;
@@ -33,11 +36,16 @@ final class ClassOutline {
     private final long checksum;
     private final Set<String> references = new TreeSet<>();
     private final Map<String, Code> methods = new HashMap<>();
+    private final Map<Integer, Link> links = new HashMap<>();
+    private final String[] constants;
+
+    /** A constant that refers to one or two others. */
+    private record Link(int tag, int first, int second) {}
 
     private record Handler(int start, int end, String caught) {}
 
     /** The handlers of a method in the order in which the JVM tries them, and the line that starts at each offset. */
-    private record Code(List<Handler> handlers, TreeMap<Integer, Integer> lines) {}
+    private record Code(List<Handler> handlers, TreeMap<Integer, Integer> lines, Bytes instructions) {}
 
     /** Returns the outline of a class, or empty if it was generated or its file cannot be read. */
     static Optional<ClassOutline> of(Class<?> type) {
@@ -60,6 +68,7 @@ final class ClassOutline {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         in.skipNBytes(8);
         String[] pool = readConstants(in);
+        constants = pool;
         in.skipNBytes(6);
         in.skipNBytes(2L * in.readUnsignedShort());
         // Fields and methods have the same layout.
@@ -89,10 +98,16 @@ final class ClassOutline {
                             .results()
                             .forEach(type -> references.add(type.group(1).replace('/', '.')));
                 }
-                case 7 -> classes.put(index, in.readUnsignedShort());
-                case 3, 4, 9, 10, 11, 12, 17, 18 -> in.skipNBytes(4);
+                case 7 -> {
+                    int name = in.readUnsignedShort();
+                    classes.put(index, name);
+                    links.put(index, new Link(tag, index, 0));
+                }
+                case 8 -> links.put(index, new Link(tag, in.readUnsignedShort(), 0));
+                case 9, 10, 11, 12, 18 -> links.put(index, new Link(tag, in.readUnsignedShort(), in.readUnsignedShort()));
+                case 3, 4, 17 -> in.skipNBytes(4);
                 case 5, 6 -> in.skipNBytes(8);
-                case 8, 16, 19, 20 -> in.skipNBytes(2);
+                case 16, 19, 20 -> in.skipNBytes(2);
                 case 15 -> in.skipNBytes(3);
                 default -> throw new IOException("unknown constant " + tag);
             }
@@ -124,8 +139,7 @@ final class ClassOutline {
 
     private static Code readCode(DataInputStream in, String[] pool) throws IOException {
         in.skipNBytes(4);
-        in.skipNBytes(in.readInt());
-        Code code = new Code(new ArrayList<>(), new TreeMap<>());
+        Code code = new Code(new ArrayList<>(), new TreeMap<>(), Bytes.of(in.readNBytes(in.readInt())));
         for (int left = in.readUnsignedShort(); left > 0; left--) {
             int start = in.readUnsignedShort();
             int end = in.readUnsignedShort();
@@ -141,6 +155,37 @@ final class ClassOutline {
             }
         }
         return code;
+    }
+
+    /** Returns the instructions of each method, by name and descriptor. */
+    Map<String, byte[]> instructions() {
+        Map<String, byte[]> all = new TreeMap<>();
+        methods.forEach((method, code) -> all.put(method, code.instructions().array()));
+        return all;
+    }
+
+    /** Returns the tag of a class, string or member in the constant pool, and 0 for a number. */
+    int tag(int index) {
+        return links.containsKey(index) ? link(index).tag() : 0;
+    }
+
+    /** Returns the text of a string constant, or the binary name of a class constant. */
+    String constant(int index) {
+        return constants[link(index).first()];
+    }
+
+    /** Returns a field or a method in the constant pool. A dynamic call has no owner. */
+    ConstantFlow.Member member(int index) {
+        Link member = link(index);
+        Link nameAndType = link(member.second());
+        return new ConstantFlow.Member(
+                member.tag() == 18 ? "" : constants[member.first()],
+                constants[nameAndType.first()],
+                constants[nameAndType.second()]);
+    }
+
+    private Link link(int index) {
+        return Objects.requireNonNull(links.get(index));
     }
 
     long checksum() {

@@ -112,6 +112,11 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
+    public List<String> sensitiveFields(String type, String key) {
+        return of(type, key).sensitiveFields(type, key);
+    }
+
+    @Override
     public void retry(String type, String key, int slot) {
         of(type, key).retry(type, key, slot);
     }

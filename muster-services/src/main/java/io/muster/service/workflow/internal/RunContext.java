@@ -201,7 +201,7 @@ final class RunContext implements WorkflowContext {
     }
 
     private <T> Optional<Request<T>> take(String name, Class<T> valueType, @Nullable Duration limit) {
-        Names.check("signal", name);
+        type.signals().see(Names.check("signal", name), valueType);
         Steps.Result result = await(
                 () -> steps.signal(name, limit, value -> catalog.payloads().mismatch(valueType, value)));
         return result.outcome() == HistoryEntry.Outcome.OK

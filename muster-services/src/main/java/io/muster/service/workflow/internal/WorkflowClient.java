@@ -174,6 +174,18 @@ public final class WorkflowClient implements Workflows {
         return engine.unready();
     }
 
+    /** Returns the calls that take their values as JSON. */
+    public JsonCalls json() {
+        return new JsonCalls(catalog, this);
+    }
+
+    String requestAsJson(
+            String type, String key, String name, Object value, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException {
+        Bytes answer = new Execution(type, key).ask(name, value, idempotencyKey, limit);
+        return new ValueText(catalog, engine.sensitiveFields(type, key)).typed(answer);
+    }
+
     private class Execution implements WorkflowExecution {
         private final String type;
         private final String key;
@@ -222,6 +234,12 @@ public final class WorkflowClient implements Workflows {
         public <R> R request(
                 String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
                 throws InterruptedException, TimeoutException {
+            return catalog.payloads()
+                    .checked("the answer to '" + name + "'", answerType, ask(name, value, idempotencyKey, limit));
+        }
+
+        Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
+                throws InterruptedException, TimeoutException {
             WorkflowEngine target = engine();
             String id =
                     idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
@@ -235,7 +253,7 @@ public final class WorkflowClient implements Workflows {
             if (answer.refusal() != null) {
                 throw new RequestRefusedException(answer.refusal());
             }
-            return catalog.payloads().checked("the answer to '" + name + "'", answerType, answer.value());
+            return answer.value();
         }
 
         @Override

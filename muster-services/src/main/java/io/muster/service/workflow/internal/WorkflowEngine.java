@@ -140,6 +140,11 @@ public interface WorkflowEngine {
         throw Refusals.unsupported("details");
     }
 
+    /** Returns the sensitive fields that the nodes have reported to the store of an execution. */
+    default List<String> sensitiveFields(String type, String key) {
+        return List.of();
+    }
+
     /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
     default void retry(String type, String key, int slot) {
         throw Refusals.unsupported("retry");

@@ -22,6 +22,7 @@ public final class WorkflowType {
     private final TypeCodec<Object> result;
     private final Instances instances;
     private final Class<?> type;
+    private final KnownSignals signals;
     private final Set<Class<?>> collaborators = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Long fingerprint;
 
@@ -43,6 +44,7 @@ public final class WorkflowType {
         this.result = catalog.payloads().codec(types[1], "the result of " + type.getSimpleName() + ".run");
         this.instances = instances;
         this.type = type;
+        this.signals = new KnownSignals(type);
     }
 
     /** Returns the stored name. */
@@ -89,6 +91,10 @@ public final class WorkflowType {
     /** Returns the codec of the input. */
     public TypeCodec<Object> inputCodec() {
         return input;
+    }
+
+    KnownSignals signals() {
+        return signals;
     }
 
     TypeCodec<Object> resultCodec() {

@@ -376,6 +376,12 @@ final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
+    public List<String> sensitiveFields(String type, String name) {
+        RunKey key = new RunKey(type, name);
+        return List.copyOf(require(key, JournalQueries.DATA, key).sensitive());
+    }
+
+    @Override
     public String export(String type, String name) {
         RunKey key = new RunKey(type, name);
         return ExportedHistory.of(key, require(key, JournalQueries.COPY, key)).text();

@@ -1,0 +1,70 @@
+package io.muster.cli;
+
+import io.muster.service.workflow.WorkflowSearch;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What a repair applies to: one execution, or all that a filter selects. */
+final class WorkflowTarget extends WorkflowFilter {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "TYPE", description = "The workflow of one execution.")
+    @Nullable
+    String name;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "Its key.")
+    @Nullable
+    String key;
+
+    @Option(names = "--all", description = "Selects every execution, instead of a filter.")
+    boolean all;
+
+    @Option(names = "--dry-run", description = "Counts what the filter selects, and changes nothing.")
+    boolean dryRun;
+
+    /** Refuses an option that a filter cannot be combined with. */
+    void requireOne(String option) {
+        if (name == null) {
+            throw new IllegalArgumentException(option + " applies to one execution: give TYPE and KEY");
+        }
+    }
+
+    void apply(CommonOptions cli, WorkflowSearch.Action action, String result, BiConsumer<String, String> toOne)
+            throws InterruptedException {
+        WorkflowSearch search = search();
+        String oneType = name;
+        String oneKey = key;
+        if (oneType == null) {
+            applyToAll(cli, action, search);
+        } else if (oneKey == null || all || dryRun || !search.equals(WorkflowSearch.ALL)) {
+            throw new IllegalArgumentException(
+                    "give either TYPE and KEY, or a filter such as --type; --all and --dry-run belong to a filter");
+        } else {
+            cli.output.change(result, () -> toOne.accept(oneType, oneKey));
+        }
+    }
+
+    private void applyToAll(CommonOptions cli, WorkflowSearch.Action action, WorkflowSearch search)
+            throws InterruptedException {
+        WorkflowSearch.Progress sum = cli.client()
+                .workflowOperations()
+                .applyToAll(action, search.withLimit(dryRun ? 1000 : 100), all, dryRun, progress -> {
+                    if (!progress.cursor().isEmpty()) {
+                        cli.output.note(describe(action, progress) + "; continuing with --after=" + progress.cursor());
+                    }
+                });
+        cli.output.either(sum, () -> {
+            sum.examples().forEach(cli.output::line);
+            cli.output.line(describe(action, sum));
+        });
+        if (sum.refused() > 0) {
+            throw new IllegalStateException(sum.refused() + " of " + sum.matched() + " executions have refused");
+        }
+    }
+
+    private String describe(WorkflowSearch.Action action, WorkflowSearch.Progress sum) {
+        return action.name().toLowerCase(Locale.ROOT) + ": " + sum.matched() + " matched, "
+                + (dryRun ? "none changed in this dry run" : sum.changed() + " changed, " + sum.refused() + " refused");
+    }
+}

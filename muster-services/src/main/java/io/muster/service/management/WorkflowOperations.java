@@ -1,0 +1,293 @@
+package io.muster.service.management;
+
+import io.muster.Outcome;
+import io.muster.service.internal.json.Json;
+import io.muster.service.management.internal.WorkflowViews;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowDetails;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowSearch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds, inspects, repairs, starts and asks workflow executions through the management API. Values are JSON text, which
+ * the node checks against the Java types of the workflow. Each call throws {@link ManagementException} if it fails. This
+ * class is thread-safe.
+ *
+ * @see ManagementClient#workflowOperations
+ */
+public final class WorkflowOperations {
+    /** A node renews its allowance of changes within a minute. */
+    private static final int THROTTLED_SECONDS_MAX = 90;
+
+    private final Endpoints endpoints;
+
+    /**
+     * A signal or a request.
+     *
+     * @param name its name
+     * @param json its value
+     * @param valueType the simple name of its class, if the code receives several under this name; otherwise null
+     * @param idempotencyKey a key that is unique within the execution, or null
+     */
+    public record Message(
+            String name,
+            String json,
+            @Nullable String valueType,
+            @Nullable String idempotencyKey) {}
+
+    /**
+     * The outcome of a start.
+     *
+     * @param runId the id of the execution
+     * @param created whether this call has created it
+     */
+    public record Started(String runId, boolean created) {}
+
+    /**
+     * What a workflow takes.
+     *
+     * @param type its name
+     * @param input the Java type of its input
+     * @param signals the simple names of the classes of its signals and requests, by name
+     */
+    public record Signature(String type, String input, Map<String, List<String>> signals) {}
+
+    WorkflowOperations(Endpoints endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    /** Returns a page of executions, the latest start first. */
+    public WorkflowPage search(WorkflowSearch search) {
+        return endpoints.get(WorkflowPage.class, "workflows/search", filter(search));
+    }
+
+    /** {@return the numbers of executions by type and state} */
+    public List<WorkflowSearch.Count> counts() {
+        return endpoints.list(WorkflowSearch.Count.class, "workflows/counts");
+    }
+
+    /** {@return the workflows of the first node that answers} */
+    public List<Signature> types() {
+        return endpoints.list(Signature.class, "workflows/types");
+    }
+
+    /**
+     * Returns an execution with its data. Values and stack traces are empty for a monitor, and from a node of an older
+     * release. The steps are read after the description, so they may be newer.
+     */
+    public WorkflowDetails details(String type, String key) {
+        Map<?, ?> found = endpoints.get(Map.class, "workflows/execution", "type", type, "key", key);
+        List<?> steps = endpoints.get(List.class, "workflows/history", "type", type, "key", key);
+        WorkflowViews.Execution run = Json.as(
+                withDefaults(found, Map.of("retries", 0L, "valuesShown", false, "stackTrace", "")),
+                WorkflowViews.Execution.class);
+        return new WorkflowDetails(
+                Json.as(found, WorkflowInfo.class),
+                run.attributes(),
+                run.deadline(),
+                text(run.input()),
+                text(run.result()),
+                run.stackTrace(),
+                steps.stream().map(step -> step((Map<?, ?>) step)).toList(),
+                run.unreadSignals().stream()
+                        .map(signal -> new WorkflowDetails.Signal(
+                                signal.name(), signal.type(), text(signal.value()), signal.request()))
+                        .toList(),
+                texts(run.published()),
+                run.retries());
+    }
+
+    private static WorkflowDetails.Step step(Map<?, ?> found) {
+        HistoryEntry entry = Json.as(found, HistoryEntry.class);
+        Map<String, Object> defaults = new HashMap<>(Map.of("round", 0L, "replaced", false, "compensation", false));
+        defaults.putAll(Map.of("started", entry.time().toString(), "durationMillis", 0L, "node", "", "key", ""));
+        WorkflowViews.Step step = Json.as(withDefaults(found, defaults), WorkflowViews.Step.class);
+        return new WorkflowDetails.Step(
+                entry,
+                step.round(),
+                step.replaced(),
+                step.compensation(),
+                step.started(),
+                step.durationMillis(),
+                step.node(),
+                step.key(),
+                text(step.arguments()),
+                text(step.result()),
+                text(step.answer()),
+                text(step.checkpoint()),
+                step.failures());
+    }
+
+    /** A node of an older release sends fewer fields. */
+    private static Map<?, ?> withDefaults(Map<?, ?> found, Map<String, Object> defaults) {
+        Map<Object, @Nullable Object> all = new HashMap<>(defaults);
+        all.putAll(found);
+        return all;
+    }
+
+    private static String text(@Nullable Object value) {
+        return value == null ? "" : Json.write(value);
+    }
+
+    private static Map<String, String> texts(Map<?, ?> values) {
+        Map<String, String> texts = new TreeMap<>();
+        values.forEach((name, value) -> texts.put(String.valueOf(name), text(value)));
+        return texts;
+    }
+
+    /** Returns the published values of an execution by name. They are empty strings for a monitor. */
+    public Map<String, String> published(String type, String key) {
+        return texts(endpoints.get(Map.class, "workflows/published", "type", type, "key", key));
+    }
+
+    /** Returns the history for {@link io.muster.service.workflow.Workflows#verify(String)}, with no value masked. */
+    public String export(String type, String key) {
+        return endpoints.download("workflows/export", "type", type, "key", key);
+    }
+
+    /** Continues a failed or parked execution from its failed step. */
+    public void retry(String type, String key) {
+        endpoints.post("workflows/retry", "type", type, "key", key);
+    }
+
+    /** Continues a failed or parked execution, and runs the steps from a slot on again. */
+    public void retry(String type, String key, int slot) {
+        endpoints.post("workflows/retry", "type", type, "key", key, "slot", slot);
+    }
+
+    /** Runs a closed or parked execution again from the top. */
+    public void restart(String type, String key) {
+        endpoints.post("workflows/restart", "type", type, "key", key);
+    }
+
+    /** Deletes a closed execution. */
+    public void delete(String type, String key) {
+        endpoints.post("workflows/delete", "type", type, "key", key);
+    }
+
+    /**
+     * Applies an action to all executions that a search finds, page by page. It waits if the node limits the rate of
+     * changes. If the call fails, continue from the last cursor that was reported.
+     *
+     * @param action the action
+     * @param search the filters and the size of a page
+     * @param all confirms that a search without filters is meant
+     * @param dryRun whether to count the executions and change nothing
+     * @param onProgress gets the sums after each page
+     * @return the final sums
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public WorkflowSearch.Progress applyToAll(
+            WorkflowSearch.Action action,
+            WorkflowSearch search,
+            boolean all,
+            boolean dryRun,
+            Consumer<WorkflowSearch.Progress> onProgress)
+            throws InterruptedException {
+        WorkflowSearch.Progress sum = new WorkflowSearch.Progress(0, 0, 0, List.of(), search.cursor());
+        do {
+            sum = sum.plus(
+                    applyToPage(filter(search.withCursor(sum.cursor()), "action", action, "all", all, "dryRun", dryRun)));
+            onProgress.accept(sum);
+        } while (!sum.cursor().isEmpty());
+        return sum;
+    }
+
+    private WorkflowSearch.Progress applyToPage(@Nullable Object[] parameters) throws InterruptedException {
+        for (int waited = 0; ; waited++) {
+            try {
+                return endpoints.post(WorkflowSearch.Progress.class, "workflows/apply", parameters);
+            } catch (ManagementException e) {
+                if (e.status() != 429 || e.outcome() != Outcome.DEFINITE || waited == THROTTLED_SECONDS_MAX) {
+                    throw e;
+                }
+                Thread.sleep(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    /**
+     * Starts an execution. With a signal, it sends that to an open execution instead, if there is one.
+     *
+     * @param type the name of the workflow
+     * @param key the key
+     * @param input the input as JSON, or null for a workflow without one
+     * @param options the options of a new execution
+     * @param signal the signal, or null
+     * @return the execution
+     */
+    public Started start(String type, String key, @Nullable String input, StartOptions options, @Nullable Message signal) {
+        String deadline = options.deadline()
+                .map(Instant::toString)
+                .or(() -> options.timeLimit().map(limit -> limit.toMillis() + "ms"))
+                .orElse(null);
+        List<@Nullable Object> parameters = new ArrayList<>();
+        add(parameters, "input", input == null ? null : new Endpoints.Value(input));
+        add(parameters, "delay", options.delay().toMillis() + "ms", "deadline", deadline);
+        add(parameters, "attribute", pairs(options.attributes()), "ifClosed", options.ifClosed());
+        if (signal == null) {
+            add(parameters, "type", type, "key", key);
+        } else {
+            add(parameters, message(type, key, "signal", signal));
+        }
+        return endpoints.post(Started.class, "workflows/start", parameters.toArray());
+    }
+
+    /** Sends a signal. */
+    public void signal(String type, String key, Message signal) {
+        endpoints.post("workflows/signal", message(type, key, "name", signal));
+    }
+
+    /**
+     * Sends a request, and waits for the answer as long as this client's timeout allows.
+     *
+     * @param type the name of the workflow
+     * @param key the key
+     * @param request the request
+     * @return the answer as JSON
+     * @throws ManagementException with MUSTER-0964 if the workflow refuses, or MUSTER-0965 if it has not answered yet
+     */
+    public String request(String type, String key, Message request) {
+        return Json.write(endpoints
+                .post(WorkflowViews.Answer.class, "workflows/request", message(type, key, "name", request))
+                .answer());
+    }
+
+    private static @Nullable Object[] message(String type, String key, String nameParameter, Message message) {
+        List<@Nullable Object> parameters = new ArrayList<>();
+        add(parameters, "type", type, "key", key, nameParameter, message.name());
+        add(parameters, "value", new Endpoints.Value(message.json()), "valueType", message.valueType());
+        add(parameters, "idempotencyKey", message.idempotencyKey());
+        return parameters.toArray();
+    }
+
+    private static @Nullable Object[] filter(WorkflowSearch search, Object... more) {
+        List<@Nullable Object> parameters = new ArrayList<>(List.of(more));
+        add(parameters, "type", search.type(), "state", search.state(), "attribute", pairs(search.attributes()));
+        add(parameters, "since", search.since(), "before", search.before());
+        add(parameters, "after", search.cursor(), "limit", search.limit());
+        return parameters.toArray();
+    }
+
+    private static void add(List<@Nullable Object> parameters, @Nullable Object... namesAndValues) {
+        parameters.addAll(Arrays.asList(namesAndValues));
+    }
+
+    private static List<String> pairs(Map<String, String> attributes) {
+        return attributes.entrySet().stream()
+                .map(attribute -> attribute.getKey() + "=" + attribute.getValue())
+                .toList();
+    }
+}

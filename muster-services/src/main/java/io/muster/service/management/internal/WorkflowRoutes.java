@@ -1,0 +1,299 @@
+package io.muster.service.management.internal;
+
+import io.muster.ServiceException;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowDetails;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.JsonCalls;
+import io.muster.service.workflow.internal.WorkflowClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The routes below {@code workflows}. */
+record WorkflowRoutes(Supplier<Workflows> workflows) {
+    private static final String FILTER = "type state attribute since before after limit";
+    private static final String MESSAGE = "type! key! name! value! valueType idempotencyKey";
+
+    /** The codes by which an engine says that it cannot show the data of an execution. */
+    private static final Set<String> NO_DETAILS = Set.of("MUSTER-0871", "MUSTER-0902");
+
+    List<Route> routes() {
+        return Stream.of(lists(), reads(), repairs(), messages())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<Route> lists() {
+        return List.of(
+                Route.get(
+                        "workflows",
+                        "type state prefix after limit",
+                        "Lists executions by type and key.",
+                        WorkflowPage.class,
+                        in -> shown(in, workflows.get().list(query(in)))),
+                Route.get(
+                        "workflows/search",
+                        FILTER,
+                        "Lists executions, the latest start first.",
+                        WorkflowPage.class,
+                        in -> shown(in, workflows.get().search(search(in)))),
+                Route.list(
+                        "workflows/counts",
+                        "",
+                        "Counts the executions by type and state.",
+                        WorkflowSearch.Count.class,
+                        in -> workflows.get().counts()),
+                Route.list(
+                        "workflows/types",
+                        "",
+                        "Lists this node's workflows, with the types of their inputs and signals.",
+                        JsonCalls.Signature.class,
+                        in -> json().signatures()));
+    }
+
+    private List<Route> reads() {
+        return List.of(
+                Route.get(
+                        "workflows/execution",
+                        "type! key!",
+                        "Describes an execution; an administrator also gets its values.",
+                        WorkflowViews.Execution.class,
+                        in -> new WorkflowViews(in.caller).execution(details(in))),
+                Route.list(
+                        "workflows/history",
+                        "type! key!",
+                        "Lists the steps of an execution, the replaced ones first; an administrator also gets values.",
+                        WorkflowViews.Step.class,
+                        in -> details(in).steps().stream()
+                                .map(new WorkflowViews(in.caller)::step)
+                                .toList()),
+                Route.get(
+                        "workflows/published",
+                        "type! key!",
+                        "Returns the published values by name. They are null for a monitor.",
+                        Map.class,
+                        in -> new WorkflowViews(in.caller)
+                                .execution(execution(in).details())
+                                .published()),
+                Route.post(
+                        "workflows/export",
+                        "type! key!",
+                        "Returns the history for a replay in a test, with no value masked.",
+                        byte[].class,
+                        in -> {
+                            byte[] text = execution(in).export().getBytes(StandardCharsets.UTF_8);
+                            return ApiResponse.of(200, "application/octet-stream", out -> out.write(text));
+                        }));
+    }
+
+    private List<Route> repairs() {
+        return List.of(
+                Route.change(
+                        "workflows/cancel",
+                        "type! key!",
+                        "Cancels an execution; its compensations run.",
+                        in -> execution(in).cancel()),
+                Route.change(
+                        "workflows/terminate",
+                        "type! key! reason",
+                        "Ends an execution without compensations.",
+                        in -> execution(in)
+                                .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
+                Route.change("workflows/resume", "type! key!", "Replays a parked execution.", in -> execution(in)
+                        .resume()),
+                Route.change(
+                        "workflows/retry",
+                        "type! key! slot",
+                        "Continues a failed or parked execution from its failed step, or from a slot.",
+                        this::retry),
+                Route.change(
+                        "workflows/restart",
+                        "type! key!",
+                        "Runs a closed or parked execution again from the top.",
+                        in -> execution(in).restart()),
+                Route.change("workflows/delete", "type! key!", "Deletes a closed execution.", in -> execution(in)
+                        .delete()),
+                Route.post(
+                        "workflows/apply",
+                        "action! dryRun all " + FILTER,
+                        "Retries, cancels or terminates the executions on one page of a search.",
+                        WorkflowSearch.Progress.class,
+                        this::apply));
+    }
+
+    private List<Route> messages() {
+        return List.of(
+                Route.post(
+                        "workflows/start",
+                        "type! key! input delay deadline attribute ifClosed signal value valueType idempotencyKey",
+                        "Starts an execution. With a signal, it signals an open execution instead, if there is one.",
+                        WorkflowViews.Started.class,
+                        this::start),
+                Route.change("workflows/signal", MESSAGE, "Sends a signal.", in -> json().signal(
+                                in.text("type"), in.text("key"), message(in, "name"))),
+                Route.post(
+                        "workflows/request",
+                        MESSAGE,
+                        "Sends a request, and waits for its answer.",
+                        WorkflowViews.Answer.class,
+                        this::request));
+    }
+
+    private static WorkflowPage shown(Arguments in, WorkflowPage page) {
+        WorkflowViews views = new WorkflowViews(in.caller);
+        return new WorkflowPage(page.executions().stream().map(views::info).toList(), page.cursor());
+    }
+
+    private static WorkflowQuery query(Arguments in) {
+        return WorkflowQuery.ALL
+                .withType(in.text("type"))
+                .withState(in.choice("state", WorkflowState.class).orElse(null))
+                .withKeyPrefix(in.text("prefix"))
+                .withCursor(in.text("after"))
+                .withLimit(in.number("limit", 100));
+    }
+
+    private static WorkflowSearch search(Arguments in) {
+        WorkflowSearch search = WorkflowSearch.ALL
+                .withType(in.text("type"))
+                .withState(in.choice("state", WorkflowState.class).orElse(null))
+                .withSince(in.instant("since").orElse(null))
+                .withBefore(in.instant("before").orElse(null))
+                .withCursor(in.text("after"))
+                .withLimit(in.number("limit", 100));
+        for (Map.Entry<String, String> attribute : in.attributes.entrySet()) {
+            search = search.withAttribute(attribute.getKey(), attribute.getValue());
+        }
+        return search;
+    }
+
+    private WorkflowDetails details(Arguments in) {
+        WorkflowExecution execution = execution(in);
+        try {
+            return execution.details();
+        } catch (ServiceException e) {
+            if (!NO_DETAILS.contains(e.code())) {
+                throw e;
+            }
+            List<WorkflowDetails.Step> steps =
+                    execution.history().stream().map(WorkflowRoutes::bare).toList();
+            return new WorkflowDetails(
+                    execution.describe(), Map.of(), Optional.empty(), "", "", "", steps, List.of(), Map.of(), 0);
+        }
+    }
+
+    private static WorkflowDetails.Step bare(HistoryEntry entry) {
+        return new WorkflowDetails.Step(entry, 0, false, false, entry.time(), 0, "", "", "", "", "", "", List.of());
+    }
+
+    private void retry(Arguments in) {
+        if (in.text("slot").isEmpty()) {
+            execution(in).retry();
+        } else {
+            execution(in).retry(in.number("slot", 0));
+        }
+    }
+
+    private WorkflowSearch.Progress apply(Arguments in) {
+        WorkflowSearch.Action action =
+                in.choice("action", WorkflowSearch.Action.class).orElseThrow();
+        WorkflowSearch search = search(in);
+        boolean unfiltered = search.withCursor("").withLimit(100).equals(WorkflowSearch.ALL);
+        // An empty value must not count as consent, as it does for other flags.
+        boolean all = in.flag("all") && !in.text("all").isEmpty();
+        if (unfiltered && !all) {
+            throw new ServiceException(
+                    "MUSTER-0966",
+                    ServiceException.Reason.INVALID,
+                    "the filter is empty, so the action would apply to every execution: give a type, a state, an"
+                            + " attribute or a time, or confirm with all=true (--all)");
+        }
+        return workflows.get().applyToPage(action, search, in.flag("dryRun"));
+    }
+
+    private WorkflowViews.Started start(Arguments in) {
+        boolean signals = !in.text("signal").isEmpty();
+        if (signals == in.json("value").isEmpty()
+                || (!signals && !(in.text("valueType") + in.text("idempotencyKey")).isEmpty())) {
+            throw new Rejection(400, "a start with a signal needs both 'signal' and 'value': give both or neither");
+        }
+        WorkflowHandle<?> started = json().start(
+                        in.text("type"),
+                        in.text("key"),
+                        in.json("input"),
+                        options(in),
+                        signals ? message(in, "signal") : null);
+        return new WorkflowViews.Started(started.runId(), started.created());
+    }
+
+    private static StartOptions options(Arguments in) {
+        StartOptions options = StartOptions.DEFAULT
+                .withDelay(in.duration("delay").orElse(Duration.ZERO))
+                .withIfClosed(in.choice("ifClosed", StartOptions.IfClosed.class).orElse(StartOptions.IfClosed.KEEP));
+        for (Map.Entry<String, String> attribute : in.attributes.entrySet()) {
+            options = options.withAttribute(attribute.getKey(), attribute.getValue());
+        }
+        if (in.text("deadline").matches("\\d{4}-.*")) {
+            return options.withDeadline(in.instant("deadline").orElseThrow());
+        }
+        return in.duration("deadline").map(options::withDeadline).orElse(options);
+    }
+
+    private static JsonCalls.Message message(Arguments in, String name) {
+        return new JsonCalls.Message(
+                in.text(name),
+                in.json("value"),
+                in.text("valueType"),
+                in.optional("idempotencyKey").orElse(null));
+    }
+
+    private WorkflowViews.Answer request(Arguments in) {
+        String id = in.optional("idempotencyKey").orElseGet(() -> UUID.randomUUID().toString());
+        var request = new JsonCalls.Message(in.text("name"), in.json("value"), in.text("valueType"), id);
+        try {
+            String answer = json().request(in.text("type"), in.text("key"), request, in.timeout());
+            return new WorkflowViews.Answer(new WorkflowViews(in.caller).value(answer), id);
+        } catch (RequestRefusedException e) {
+            throw new ServiceException(
+                    "MUSTER-0964",
+                    ServiceException.Reason.CONFLICT,
+                    "the workflow has refused the request: " + e.getMessage());
+        } catch (TimeoutException e) {
+            throw unanswered(id);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unanswered(id);
+        }
+    }
+
+    private static ServiceException unanswered(String id) {
+        return new ServiceException(
+                "MUSTER-0965",
+                ServiceException.Reason.UNKNOWN,
+                "the request has no answer yet, and stays: to wait again, repeat it with the idempotency key " + id);
+    }
+
+    private JsonCalls json() {
+        return ((WorkflowClient) workflows.get()).json();
+    }
+
+    private WorkflowExecution execution(Arguments in) {
+        return workflows.get().execution(in.text("type"), in.text("key"));
+    }
+}

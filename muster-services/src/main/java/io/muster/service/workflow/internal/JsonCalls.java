@@ -1,0 +1,173 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.ServiceException;
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Names;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowHandle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts, signals and asks executions with values in JSON. It checks each value against a class of the workflow's own
+ * code before it sends anything, so a caller never chooses a class to load.
+ */
+public final class JsonCalls {
+    private static final int NAMES_SHOWN = 30;
+
+    private final WorkflowCatalog catalog;
+    private final WorkflowClient client;
+
+    /**
+     * A signal or a request.
+     *
+     * @param name its name
+     * @param json its value
+     * @param valueType the simple name of one of the classes that the code receives under that name, or empty
+     * @param idempotencyKey its key, or null
+     */
+    public record Message(
+            String name, String json, String valueType, @Nullable String idempotencyKey) {}
+
+    /**
+     * What a workflow takes.
+     *
+     * @param type its name
+     * @param input the Java type of its input
+     * @param signals the simple names of the classes of its signals and requests, by name
+     */
+    public record Signature(String type, String input, Map<String, List<String>> signals) {}
+
+    JsonCalls(WorkflowCatalog catalog, WorkflowClient client) {
+        this.catalog = catalog;
+        this.client = client;
+    }
+
+    /** Describes the workflows whose code this node has. */
+    public List<Signature> signatures() {
+        return catalog.names().stream()
+                .map(this::require)
+                .map(type -> new Signature(type.name(), inputName(type), signalNames(type)))
+                .toList();
+    }
+
+    private static String inputName(WorkflowType type) {
+        return type.inputCodec().type().getTypeName().replaceAll("[\\w.$]*[.$]", "");
+    }
+
+    private static SortedMap<String, List<String>> signalNames(WorkflowType type) {
+        SortedMap<String, List<String>> names = new TreeMap<>();
+        type.signals()
+                .all()
+                .forEach((name, classes) -> names.put(
+                        name, classes.stream().map(Class::getSimpleName).toList()));
+        return names;
+    }
+
+    /** Starts an execution, or with a message signals it first. The input of a {@code Void} workflow may be empty. */
+    @SuppressWarnings("unchecked") // the codec of the class has decoded the input
+    public WorkflowHandle<?> start(
+            String type, String key, String input, StartOptions options, @Nullable Message message) {
+        WorkflowType workflow = require(type);
+        String what = "the input of workflow '" + type + "' is no " + inputName(workflow);
+        if (input.isEmpty() && !workflow.inputCodec().type().equals(Void.class)) {
+            throw unfit(what + ": it is missing; give it as JSON");
+        }
+        Object value;
+        try {
+            value = decode(workflow.inputCodec(), input.isEmpty() ? "null" : input);
+        } catch (IllegalArgumentException e) {
+            throw unfit(what + ": " + e.getMessage());
+        }
+        var code = (Class<? extends WorkflowCode<@Nullable Object, @Nullable Object>>) workflow.codeClass();
+        return message == null
+                ? client.start(code, key, value, options)
+                : client.signalWithStart(
+                        code, key, value, message.name(), value(workflow, message), message.idempotencyKey(), options);
+    }
+
+    /** Sends a signal. */
+    public void signal(String type, String key, Message message) {
+        client.execution(type, key).signal(message.name(), value(require(type), message), message.idempotencyKey());
+    }
+
+    /** Sends a request, and returns its answer as JSON in which sensitive fields are masked. */
+    public String request(String type, String key, Message message, Duration limit)
+            throws InterruptedException, TimeoutException {
+        return client.requestAsJson(
+                type, key, message.name(), value(require(type), message), message.idempotencyKey(), limit);
+    }
+
+    private Object value(WorkflowType workflow, Message message) {
+        String what = "the value of '" + message.name() + "'";
+        List<Object> fitting = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (Class<?> type : candidates(workflow, message)) {
+            try {
+                Object value = decode(catalog.payloads().codec(type, type.getSimpleName()), message.json());
+                if (value == null) {
+                    problems.add("no " + type.getSimpleName() + ": a signal cannot be null");
+                } else {
+                    fitting.add(value);
+                }
+            } catch (IllegalArgumentException e) {
+                problems.add("no " + type.getSimpleName() + ": " + e.getMessage());
+            }
+        }
+        if (fitting.isEmpty()) {
+            throw unfit(what + " is " + String.join("; and ", problems));
+        } else if (fitting.stream().distinct().count() > 1) {
+            throw unfit(what + " fits several of " + signalNames(workflow).get(message.name())
+                    + ": choose one with valueType");
+        }
+        return fitting.getFirst();
+    }
+
+    private static List<Class<?>> candidates(WorkflowType workflow, Message message) {
+        List<Class<?>> classes = workflow.signals().all().getOrDefault(message.name(), List.of()).stream()
+                .filter(type ->
+                        message.valueType().isEmpty() || type.getSimpleName().equals(message.valueType()))
+                .toList();
+        if (classes.isEmpty()) {
+            String known = signalNames(workflow).entrySet().stream()
+                    .limit(NAMES_SHOWN)
+                    .map(signal -> signal.getKey() + " (" + String.join(" or ", signal.getValue()) + ")")
+                    .collect(Collectors.joining(", "));
+            throw new ServiceException(
+                    "MUSTER-0962",
+                    ServiceException.Reason.INVALID,
+                    "this node knows no signal or request '" + Names.shown(message.name(), 60) + "'"
+                            + (message.valueType().isEmpty() ? "" : " of type " + Names.shown(message.valueType(), 60))
+                            + " of workflow '" + workflow.name() + "'. It knows " + (known.isEmpty() ? "none" : known)
+                            + ". A name that the code computes is known only to the nodes that have run that code");
+        }
+        return classes;
+    }
+
+    private static @Nullable Object decode(TypeCodec<Object> codec, String json) {
+        return codec.decode(codec.fromJson(json));
+    }
+
+    private WorkflowType require(String type) {
+        return Objects.requireNonNullElseGet(catalog.workflow(type), () -> {
+            throw new ServiceException(
+                    "MUSTER-0961",
+                    ServiceException.Reason.NOT_FOUND,
+                    "this node lacks the code of workflow '" + Names.shown(type, 100) + "', which checks the value: use"
+                            + " one of " + catalog.names() + ", or ask another node");
+        });
+    }
+
+    private static ServiceException unfit(String text) {
+        return new ServiceException("MUSTER-0963", ServiceException.Reason.INVALID, text);
+    }
+}

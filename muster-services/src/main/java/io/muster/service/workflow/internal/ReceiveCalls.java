@@ -1,0 +1,143 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.internal.ConstantFlow.ClassName;
+import io.muster.service.workflow.internal.ConstantFlow.Member;
+import io.muster.service.workflow.internal.ConstantFlow.Parameter;
+import io.muster.service.workflow.internal.ConstantFlow.Text;
+import io.muster.service.workflow.internal.ConstantFlow.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Finds the names and classes that the code of a workflow passes to {@code receive} and {@code receiveRequest}.
+ *
+ * <p>It reads the workflow's class, its supertypes, and the classes that they name and that use a {@link
+ * WorkflowContext}. It follows constants through local variables, fields and the parameters of methods.
+ */
+final class ReceiveCalls {
+    private static final int CLASSES_MAX = 200;
+    private static final int ROUNDS_MAX = 8;
+    private static final String CONTEXT = WorkflowContext.class.getName();
+
+    private final Class<?> workflow;
+    private final BiConsumer<String, Class<?>> found;
+    private final Map<Class<?>, ClassOutline> classes = new LinkedHashMap<>();
+    private final Map<Member, Set<Value>> fields = new HashMap<>();
+
+    /** What each method that depends on its parameters receives, by name and descriptor. */
+    private final Map<String, Set<Receive>> forwarders = new HashMap<>();
+
+    private boolean grown = true;
+
+    private record Receive(Value name, Value type) {}
+
+    private ReceiveCalls(Class<?> workflow, BiConsumer<String, Class<?>> found) {
+        this.workflow = workflow;
+        this.found = found;
+    }
+
+    /** Reports each pair at least once. */
+    static void scan(Class<?> workflow, BiConsumer<String, Class<?>> found) {
+        ReceiveCalls calls = new ReceiveCalls(workflow, found);
+        calls.add(workflow, true);
+        for (int round = 0; calls.grown && round < ROUNDS_MAX; round++) {
+            calls.grown = false;
+            new LinkedHashMap<>(calls.classes).forEach(calls::visit);
+        }
+    }
+
+    private void add(Class<?> type, boolean needed) {
+        boolean own = type.isAssignableFrom(workflow);
+        // A child workflow has signals of its own.
+        if (classes.size() >= CLASSES_MAX
+                || classes.containsKey(type)
+                || CodeFingerprint.isOfJdk(type)
+                || type == WorkflowContext.class
+                || (!own && WorkflowCode.class.isAssignableFrom(type))) {
+            return;
+        }
+        ClassOutline.read(type).ifPresent(outline -> {
+            boolean code = own || outline.references().contains(CONTEXT);
+            if (code || needed) {
+                classes.put(type, outline);
+                grown = true;
+            }
+            if (code) {
+                outline.references()
+                        .forEach(name -> CodeFingerprint.load(name, type).ifPresent(named -> add(named, false)));
+            }
+        });
+    }
+
+    private void visit(Class<?> type, ClassOutline outline) {
+        outline.instructions()
+                .forEach((method, code) -> new ConstantFlow(outline, code, new Caller(type, method)).run());
+    }
+
+    /** One method that is being read. */
+    private final class Caller implements ConstantFlow.Program {
+        private final Class<?> type;
+        private final String signature;
+
+        Caller(Class<?> type, String signature) {
+            this.type = type;
+            this.signature = signature;
+        }
+
+        @Override
+        public Set<Value> read(Member field) {
+            if (field.descriptor().matches("Ljava/lang/(String|Class);")) {
+                CodeFingerprint.load(field.owner(), type).ifPresent(owner -> add(owner, true));
+            }
+            return Set.copyOf(fields.getOrDefault(field, Set.of()));
+        }
+
+        @Override
+        public void write(Member field, Set<Value> values) {
+            for (Value value : values) {
+                if (!(value instanceof Parameter)) {
+                    grown |= fields.computeIfAbsent(field, first -> new HashSet<>())
+                            .add(value);
+                }
+            }
+        }
+
+        @Override
+        public void call(Member method, List<Set<Value>> arguments) {
+            List<Receive> receives =
+                    method.owner().equals(CONTEXT) && method.name().matches("receive(Request)?")
+                            ? List.of(new Receive(new Parameter(1), new Parameter(2)))
+                            : new ArrayList<>(forwarders.getOrDefault(method.name() + method.descriptor(), Set.of()));
+            for (Receive receive : receives) {
+                for (Value name : bind(receive.name(), arguments)) {
+                    bind(receive.type(), arguments).forEach(valueType -> receives(name, valueType));
+                }
+            }
+        }
+
+        private static Set<Value> bind(Value value, List<Set<Value>> arguments) {
+            if (value instanceof Parameter parameter) {
+                return parameter.slot() < arguments.size() ? arguments.get(parameter.slot()) : Set.of();
+            }
+            return Set.of(value);
+        }
+
+        private void receives(Value name, Value valueType) {
+            if (name instanceof Text text && valueType instanceof ClassName named) {
+                CodeFingerprint.load(named.name(), type).ifPresent(loaded -> found.accept(text.text(), loaded));
+            } else if (name instanceof Parameter || valueType instanceof Parameter) {
+                grown |= forwarders
+                        .computeIfAbsent(signature, first -> new HashSet<>())
+                        .add(new Receive(name, valueType));
+            }
+        }
+    }
+}
