@@ -160,6 +160,14 @@ Start an order and approve it, see which node runs it, kill that node, and watch
   kill -9 PID                                           # that node's pid, from above
   curl 'http://127.0.0.1:$last/orders/o1?waitMs=60000'   # or another node that still runs
 
+Let an order fail, find it in the dashboard by customer=42, repair the partner, and retry:
+  curl -X POST http://127.0.0.1:8081/partner/break
+  curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900,"customer":"42"}' http://127.0.0.1:8081/orders/o2
+  curl 'http://127.0.0.1:8081/orders/o2?waitMs=60000'
+  curl -X POST http://127.0.0.1:8081/partner/repair
+  curl -X POST http://127.0.0.1:8081/orders/o2/retry    # or press Retry
+  curl -H 'Content-Type: application/json' -d '{"approved":true}' 'http://127.0.0.1:8081/orders/o2/approval?waitMs=10000'
+
 Press Ctrl-C to stop.
 TXT
 shown=$(leader)

@@ -133,6 +133,21 @@ final class Browser implements AutoCloseable {
                 text);
     }
 
+    /** Sets a field as a user would, with the events that follow. */
+    void type(String selector, String text) {
+        run(
+                "const field = document.querySelector(arguments[0]); field.value = arguments[1];"
+                        + "['input', 'change'].forEach(name => field.dispatchEvent(new Event(name, {bubbles: true})))",
+                selector,
+                text);
+    }
+
+    /** Sets the size of the viewport, which can be narrower than a window. */
+    void resize(int width, int height) {
+        Map<String, ?> size = Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false);
+        post("/goog/cdp/execute", Map.of("cmd", "Emulation.setDeviceMetricsOverride", "params", size));
+    }
+
     void screenshot(String name) throws IOException {
         Files.write(
                 Path.of("target", name + ".png"), Base64.getDecoder().decode((String) call("GET", "/screenshot", "")));

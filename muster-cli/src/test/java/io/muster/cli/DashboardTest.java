@@ -91,7 +91,7 @@ class DashboardTest {
         }
     }
 
-    private static void signIn(Browser browser, String token) {
+    static void signIn(Browser browser, String token) {
         browser.awaitText("#sign-in", "Sign in");
         browser.run("document.getElementById('token').value = arguments[0]", token);
         browser.click("#sign-in button", "Sign in");

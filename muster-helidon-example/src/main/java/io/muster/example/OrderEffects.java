@@ -14,12 +14,19 @@ public class OrderEffects {
     private static final int UNPROCESSABLE = 422;
 
     private final Sink sink;
+    private final Partner partner;
     private final ActivityContext activity;
 
     @Inject
-    OrderEffects(Sink sink, ActivityContext activity) {
+    OrderEffects(Sink sink, Partner partner, ActivityContext activity) {
         this.sink = sink;
+        this.partner = partner;
         this.activity = activity;
+    }
+
+    void charge(long cents) {
+        partner.connect();
+        send("charge", cents);
     }
 
     void send(String kind, long cents) {

@@ -1,10 +1,14 @@
 package io.muster.example;
 
+import io.muster.ServiceException;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -24,6 +28,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 @Path("/orders")
 public class OrderResource {
     private static final long WAIT_MAX = Duration.ofDays(1).toMillis();
+    private static final String CUSTOMER = "customer";
 
     private final Workflows workflows;
 
@@ -42,7 +48,7 @@ public class OrderResource {
         this.workflows = workflows;
     }
 
-    /** Starts an order. A repetition with the same body changes nothing. */
+    /** Starts an order. A repetition with the same body changes nothing. A search finds it by its customer. */
     @PUT
     @Path("/{id}")
     public Response start(@PathParam("id") String id, @Nullable String text) {
@@ -51,26 +57,61 @@ public class OrderResource {
                 Rest.number(body, "cents", 1),
                 body.containsKey("sleepMs") ? Rest.number(body, "sleepMs", 0) : 0,
                 body.containsKey("approvalMs") ? Rest.number(body, "approvalMs", 0) : WAIT_MAX);
-        String runId =
-                Rest.checked(() -> workflows.start(OrderFlow.class, id, order)).runId();
+        String customer = Rest.optionalString(body, CUSTOMER);
+        String runId = Rest.checked(() -> start(id, order, customer)).runId();
         return Rest.json(202, "id", id, "runId", runId);
     }
 
-    /** Approves or rejects an order, also before it waits for that. */
+    private WorkflowHandle<String> start(String id, Order order, @Nullable String customer) {
+        if (customer != null) {
+            try {
+                return workflows.start(OrderFlow.class, id, order, StartOptions.DEFAULT.withAttribute(CUSTOMER, customer));
+            } catch (ServiceException e) {
+                requireUpgrading(e);
+            }
+        }
+        return workflows.start(OrderFlow.class, id, order);
+    }
+
+    /** Attributes and requests are refused while a member runs the previous release. Orders then go on without them. */
+    private static void requireUpgrading(ServiceException failure) {
+        if (!failure.code().equals("MUSTER-0871")) {
+            throw failure;
+        }
+    }
+
+    /** Approves or rejects an order, also before it waits for that. With {@code waitMs}, it waits for the answer. */
     @POST
     @Path("/{id}/approval")
     public Response approve(
-            @PathParam("id") String id, @HeaderParam("Idempotency-Key") @Nullable String key, @Nullable String text) {
-        JsonValue approved = Rest.body(text).get("approved");
-        if (!JsonValue.TRUE.equals(approved) && !JsonValue.FALSE.equals(approved)) {
+            @PathParam("id") String id,
+            @HeaderParam("Idempotency-Key") @Nullable String key,
+            @QueryParam("waitMs") @Nullable String waitMs,
+            @Nullable String text)
+            throws InterruptedException {
+        JsonValue given = Rest.body(text).get("approved");
+        if (!JsonValue.TRUE.equals(given) && !JsonValue.FALSE.equals(given)) {
             throw Rest.bad("\"approved\" must be true or false");
         }
+        boolean approved = JsonValue.TRUE.equals(given);
+        String once = key == null || key.isEmpty() ? null : key;
+        Duration wait = Duration.ofMillis(Rest.parameter("waitMs", waitMs, 0, WAIT_MAX));
+        if (wait.isPositive()) {
+            try {
+                Confirmation answer = order(id).request(OrderFlow.APPROVAL, approved, Confirmation.class, once, wait);
+                return Rest.json(200, "cents", answer.cents(), "pickupCode", answer.pickupCode());
+            } catch (RequestRefusedException e) {
+                return Rest.json(422, "message", e.getMessage());
+            } catch (TimeoutException stillStored) {
+                return Rest.json(202, "id", id);
+            } catch (IllegalArgumentException e) {
+                throw Rest.bad(String.valueOf(e.getMessage()));
+            } catch (ServiceException e) {
+                requireUpgrading(e);
+            }
+        }
         return Rest.checked(() -> {
-            order(id)
-                    .signal(
-                            OrderFlow.APPROVAL,
-                            JsonValue.TRUE.equals(approved),
-                            key == null || key.isEmpty() ? null : key);
+            order(id).signal(OrderFlow.APPROVAL, approved, once);
             return Rest.json(202, "id", id);
         });
     }
@@ -96,6 +137,21 @@ public class OrderResource {
         return Rest.json(200, "state", info.state(), "status", status, "result", result, "failure", failure);
     }
 
+    /** Returns what the customer has paid, which the order publishes. It is null if nothing is published. */
+    @GET
+    @Path("/{id}/charged")
+    public Response charged(@PathParam("id") String id) {
+        return Rest.json(200, "cents", order(id).published(OrderFlow.CHARGED, Long.class).orElse(null));
+    }
+
+    /** Continues a failed order. */
+    @POST
+    @Path("/{id}/retry")
+    public Response retry(@PathParam("id") String id) {
+        order(id).retry();
+        return Rest.json(202, "id", id);
+    }
+
     /** Returns the recorded steps of an order. */
     @GET
     @Path("/{id}/history")
@@ -112,14 +168,19 @@ public class OrderResource {
         return Response.ok(steps.build().toString(), MediaType.APPLICATION_JSON).build();
     }
 
-    /** Returns a page of order ids. The cursor of the last page is empty. */
+    /** Returns a page of order ids, those of a customer with the latest first. The last page has an empty cursor. */
     @GET
-    public Response list(@QueryParam("state") @Nullable String state, @QueryParam("cursor") @Nullable String cursor) {
+    public Response list(@QueryParam("state") @Nullable String state, @QueryParam("cursor") @Nullable String cursor, @QueryParam(CUSTOMER) @Nullable String customer) {
         WorkflowQuery query = WorkflowQuery.ALL
                 .withType(OrderFlow.NAME)
                 .withState(state(state))
                 .withCursor(cursor);
-        WorkflowPage page = Rest.checked(() -> workflows.list(query));
+        WorkflowSearch search = WorkflowSearch.ALL
+                .withType(OrderFlow.NAME)
+                .withState(state(state))
+                .withCursor(cursor);
+        WorkflowPage page = Rest.checked(() ->
+                customer == null ? workflows.list(query) : workflows.search(search.withAttribute(CUSTOMER, customer)));
         String ids = page.executions().stream().map(WorkflowInfo::key).collect(Collectors.joining(","));
         return Rest.json(200, "ids", ids, "cursor", page.cursor());
     }

@@ -18,7 +18,7 @@ public class PlainPayments implements Payments {
     @Override
     @Activity(name = "charge", retries = 3, backoff = Backoff.CONSTANT)
     public void charge(long cents) {
-        effects.send("charge", cents);
+        effects.charge(cents);
     }
 
     @Override

@@ -26,7 +26,7 @@ public class SqlPayments implements Payments {
     @Override
     @Activity(name = "charge", sql = true, retries = 3, backoff = Backoff.CONSTANT, timeout = "10s")
     public void charge(long cents) throws SQLException {
-        effects.send("charge", cents);
+        effects.charge(cents);
         book("insert into payment (order_id, kind, cents) values (?, 'charge', ?)", cents);
     }
 

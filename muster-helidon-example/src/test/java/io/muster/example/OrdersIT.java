@@ -3,6 +3,8 @@ package io.muster.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.service.management.ManagementClient;
+import io.muster.service.management.WorkflowOperations;
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
@@ -108,6 +110,40 @@ class OrdersIT {
                     node.http().post("/orders/o/cancel", "text/plain", "", "").code());
             assertEquals("o", node.http().get("/orders?state=COMPLETED&cursor=").field("ids"));
             assertTrue(node.http().get("/orders/o/history").body().contains("\"name\":\"charge\""));
+        }
+    }
+
+    @Test
+    void anOrderThatFailedAtThePartnerIsFoundRetriedAndConfirmed() {
+        String token = "t".repeat(32);
+        try (TestSink sink = new TestSink();
+                ProcessCluster cluster = ProcessCluster.start(
+                        1, directory, ExampleNodes.command(sink.option(), "-Dmuster.management.admin-token=" + token))) {
+            cluster.awaitReady();
+            NodeProcess node = cluster.node("n1");
+            assertEquals(200, node.http().post("/partner/break", "text/plain", "", "").code());
+            accepted(() -> node.http().put("/orders/o", "{\"cents\":900,\"customer\":\"42\"}"));
+            assertEquals("FAILED", end(node, "o"));
+            assertEquals("o", node.http().get("/orders?customer=42").field("ids"));
+            assertEquals("", node.http().get("/orders?customer=43").field("ids"));
+
+            assertEquals(200, node.http().post("/partner/repair", "text/plain", "", "").code());
+            accepted(() -> node.http().post("/orders/o/retry", "text/plain", "", ""));
+            String code = node.http()
+                    .post("/orders/o/approval?waitMs=10000", "application/json", "{\"approved\":true}", "k")
+                    .field("pickupCode");
+
+            assertTrue(code.matches("\\d{6}"), code);
+            assertEquals("COMPLETED", end(node, "o"));
+            assertEquals("900", node.http().get("/orders/o/charged").field("cents"));
+            assertEquals(
+                    List.of("reserve", "refund", "release", "reserve", "charge", "ship"),
+                    sink.of("o").stream().map(TestSink.Arrival::kind).toList());
+            try (ManagementClient client = new ManagementClient(List.of("127.0.0.1:" + node.httpPort()), token)) {
+                String answer = client.workflowOperations()
+                        .request("order", "o", new WorkflowOperations.Message("approval", "true", null, "k"));
+                assertTrue(answer.contains("\"cents\":900") && !answer.contains(code), answer);
+            }
         }
     }
 

@@ -1,98 +1,9 @@
-// The dashboard. Values reach the page only as text nodes; the Content-Security-Policy forbids parsing markup.
+// The dashboard: its frame and its simpler views.
+import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { execution } from './execution.js';
+import { workflows } from './workflows.js';
+
 const SAMPLES = 60;
-const PAGE = 100;
-const TONES = {
-  accent: ['leader', 'running', 'change'],
-  good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
-  warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
-    'draining', 'unavailable'],
-  bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled',
-    'unattended', 'failing'],
-};
-const state = { node: null, samples: [], events: [], after: {}, execution: null, schedule: null };
-const byId = id => document.getElementById(id);
-
-function element(tag, className, ...children) {
-  const made = document.createElement(tag);
-  made.className = className;
-  made.append(...children.map(child => child ?? '–'));
-  return made;
-}
-
-function badge(value) {
-  const word = value.toLowerCase().replace('_', ' ');
-  return element('span', 'badge ' + (Object.keys(TONES).find(tone => TONES[tone].includes(word)) ?? ''), word);
-}
-
-function time(text) {
-  if (!text) return null;
-  const date = new Date(text);
-  const today = date.toDateString() === new Date().toDateString();
-  return element('time', '', today ? date.toLocaleTimeString([], { hour12: false }) : date.toLocaleString());
-}
-
-function button(label, className, onclick) {
-  return Object.assign(element('button', className, label), { type: 'button', onclick });
-}
-
-function link(label, select) {
-  return button(label, 'link', () => { select(); refresh(); });
-}
-
-/** Keeps unchanged content, so that a refresh takes neither the focus nor a selection. */
-function show(id, ...children) {
-  const old = [...byId(id).childNodes];
-  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
-    byId(id).replaceChildren(...children);
-  }
-}
-
-function table(rows, empty, columns) {
-  if (!rows.length) return element('p', 'muted', empty);
-  const head = element('tr', '', ...Object.keys(columns).map(name => element('th', '', name)));
-  const body = rows.map(row => element('tr', '', ...Object.values(columns).map(cell => element('td', '', cell(row)))));
-  return element('table', '', element('thead', '', head), element('tbody', '', ...body));
-}
-
-function pager(view, next) {
-  return element('p', 'actions',
-    state.after[view] ? button('First page', '', () => { state.after[view] = ''; refresh(); }) : '',
-    next ? Object.assign(button('Next page', '', () => { state.after[view] = next; refresh(); }), { value: next }) : '');
-}
-
-const fact = (name, value) => element('div', '', element('small', '', name), value);
-
-async function call(path, parameters = {}, method = 'GET') {
-  const token = sessionStorage.getItem('muster-token');
-  const response = await fetch(path + '?' + new URLSearchParams(parameters), {
-    method,
-    headers: { 'Muster-Request': 'dashboard', ...(token && { Authorization: 'Bearer ' + token }) },
-    signal: AbortSignal.timeout(method === 'GET' ? 10_000 : 40_000),
-  });
-  // A fencing token may be too large for a JavaScript number.
-  const exact = (key, value, context) => key === 'token' && context?.source ? context.source : value;
-  const body = await response.text().then(text => JSON.parse(text, exact)).catch(() => null);
-  if (!response.ok || !body) {
-    throw Object.assign(new Error(body?.message ?? 'HTTP ' + response.status), { status: response.status });
-  }
-  return body;
-}
-
-/** Buttons for an administrator. Each is [label, route, parameters, question]; falsy ones are left out. */
-function actions(...list) {
-  return element('span', 'actions', ...list.filter(each => each && state.node.admin).map(([label, path, parameters, question]) =>
-    Object.assign(button(label, '', async () => {
-      if (question && !confirm(question)) return;
-      const outcome = await call(path, parameters, 'POST').then(() => 'done', error => error.message);
-      banner('notice', `${label}: ${outcome}`);
-      refresh();
-    }), { value: JSON.stringify(parameters) })));
-}
-
-function banner(id, text) {
-  byId(id).textContent = text;
-  byId(id).hidden = !text;
-}
 
 function shape(tag, attributes, ...children) {
   const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -216,47 +127,6 @@ async function overview() {
   }));
 }
 
-function workflowActions({ type, key, state: phase }) {
-  const open = ['RUNNING', 'WAITING', 'PARKED'].includes(phase);
-  return actions(
-    phase === 'PARKED' && ['Resume', 'workflows/resume', { type, key }],
-    open && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key} and run its compensations?`],
-    open && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`]);
-}
-
-async function workflows() {
-  const page = await call('workflows', {
-    type: byId('workflow-type').value, prefix: byId('workflow-prefix').value, state: byId('workflow-state').value,
-    after: state.after.workflows ?? '', limit: PAGE,
-  });
-  show('executions', table(page.executions, 'No execution matches.', {
-    Type: run => run.type,
-    Key: run => link(run.key, () => { state.execution = { type: run.type, key: run.key }; scrollTo(0, 0); }),
-    State: run => badge(run.state),
-    Steps: run => run.steps,
-    Updated: run => time(run.updated),
-    Detail: run => run.failure || run.waitingFor || run.status,
-    '': workflowActions,
-  }), pager('workflows', page.cursor));
-  byId('execution').hidden = !state.execution;
-  if (!state.execution) return;
-  const [run, history] = await Promise.all([call('workflows/execution', state.execution), call('workflows/history', state.execution)])
-    .catch(error => { if (error.status === 404) state.execution = null; throw error; });
-  show('execution-title', element('span', '', `${run.type} · ${run.key}`), workflowActions(run));
-  show('execution-info', element('div', 'facts',
-    fact('State', badge(run.state)), fact('Version', run.version), fact('Started', time(run.started)),
-    fact('Status', run.status || null), fact('Waiting for', run.waitingFor || null), fact('Failure', run.failure || null)));
-  show('history', table(history, 'No steps are recorded.', {
-    Step: step => step.slot,
-    Kind: step => step.kind.toLowerCase(),
-    Name: step => step.name,
-    Outcome: step => badge(step.outcome),
-    Attempts: step => step.attempts || null,
-    Time: step => time(step.time),
-    Failure: step => step.failure,
-  }));
-}
-
 async function schedules() {
   show('schedule-list', table(await call('schedules'), 'There are no schedules.', {
     Name: ({ name }) => link(name, () => { state.schedule = name; }),
@@ -331,6 +201,7 @@ async function config() {
 const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
   { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
+  { id: 'execution', tab: 'workflows', path: /^#\/workflows\/[^/]+\/./, draw: execution, service: 'workflows' },
   { id: 'schedules', title: 'Schedules', draw: schedules, service: 'locks' },
   { id: 'locks', title: 'Locks', draw: locks, service: 'locks' },
   { id: 'dead-letters', title: 'Dead letters', draw: deadLetters, service: 'entities' },
@@ -339,9 +210,9 @@ const VIEWS = [
 
 function frame(node) {
   const offered = node ? VIEWS.filter(view => !view.service || node.services.includes(view.service)) : [];
-  const current = offered.find(view => '#/' + view.id === location.hash) ?? offered[0];
-  show('tabs', ...offered.map(view =>
-    Object.assign(element('a', '', view.title), { href: '#/' + view.id, ariaCurrent: view === current ? 'page' : null })));
+  const current = offered.find(view => view.path?.test(location.hash) ?? '#/' + view.id === location.hash) ?? offered[0];
+  show('tabs', ...offered.filter(view => view.title).map(view => Object.assign(element('a', '', view.title),
+    { href: '#/' + view.id, ariaCurrent: view.id === (current.tab ?? current.id) ? 'page' : null })));
   VIEWS.forEach(view => { byId(view.id).hidden = view !== current; });
   byId('identity').textContent = node ? `${node.clusterName} · ${node.nodeId}` : '';
   byId('sign-in').hidden = !!node;
@@ -371,10 +242,6 @@ async function draw() {
   banner('problem', problem);
 }
 
-// One refresh runs at a time, so that an old response cannot replace a newer one.
-let drawing = Promise.resolve();
-const refresh = () => drawing = drawing.then(draw);
-
 async function poll() {
   if (!document.hidden && byId('sign-in').hidden) {
     if (state.node) await sample().catch(() => {});
@@ -396,7 +263,7 @@ byId('theme').onclick = () => {
   const theme = (document.documentElement.dataset.theme || system) === 'dark' ? 'light' : 'dark';
   localStorage.setItem('muster-theme', document.documentElement.dataset.theme = theme);
 };
-document.querySelector('.filters').onchange = () => { state.after.workflows = ''; refresh(); };
-window.onhashchange = () => { banner('notice', ''); refresh(); };
+window.onhashchange = () => { banner('notice', ''); byId('send').close(); scrollTo(0, 0); refresh(); };
 document.documentElement.dataset.theme = localStorage.getItem('muster-theme') ?? '';
+state.draw = draw;
 poll();

@@ -1,0 +1,173 @@
+// The page of one execution, at #/workflows/TYPE/KEY.
+import { actions, badge, banner, button, call, element, fact, refresh, send, show, time } from './common.js';
+import { openDialog, pageOf } from './send.js';
+
+const KINDS = { TIMER: 'sleep', SIGNAL: 'wait for', CHILD: 'child', ANY: 'first of', CANCEL: 'cancellation' };
+const TONES = { OK: 'good', FAILED: 'bad', TIMED_OUT: 'bad', PENDING: 'warn', RETRYING: 'warn' };
+const STEPS = 200;
+const isOpen = run => ['RUNNING', 'WAITING', 'PARKED'].includes(run.state);
+const canRetry = run => ['FAILED', 'PARKED'].includes(run.state);
+const present = value => value !== null && value !== undefined;
+const some = (...children) => children.filter(Boolean);
+let page = { hash: null };
+
+/** The actions that the list of executions offers too. */
+export function repairs(run) {
+  const { type, key } = run;
+  return [
+    canRetry(run) && ['Retry', 'workflows/retry', { type, key }],
+    run.state === 'PARKED' && ['Resume', 'workflows/resume', { type, key }],
+    isOpen(run) && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key} and run its compensations?`],
+    isOpen(run) && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`],
+  ];
+}
+
+async function download({ type, key }) {
+  try {
+    const href = URL.createObjectURL(await (await send('workflows/export', { type, key }, 'POST')).blob());
+    Object.assign(element('a', ''), { href, download: `${type}-${key}.history` }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+    banner('notice', 'Export: done. The file holds all values unmasked.');
+  } catch (error) {
+    banner('notice', 'Export: ' + error.message);
+  }
+}
+
+function buttons(run) {
+  const { type, key } = run;
+  return actions(
+    ...repairs(run),
+    isOpen(run) && button('Signal…', '', () => openDialog('signal', run)),
+    isOpen(run) && button('Request…', '', () => openDialog('request', run)),
+    (!isOpen(run) || run.state === 'PARKED') && ['Restart', 'workflows/restart', { type, key }, `Run all steps of ${key} again?`],
+    !isOpen(run) && ['Delete', 'workflows/delete', { type, key }, `Delete ${key} and its history permanently?`],
+    button('Export', '', () => download(run)));
+}
+
+function duration(millis) {
+  const [unit, size] = [['d', 864e5], ['h', 36e5], ['min', 6e4], ['s', 1e3]].find(each => millis >= each[1]) ?? ['ms', 1];
+  return `${+(millis / size).toFixed(1)} ${unit}`;
+}
+
+/** Text that unfolds, and stays so through refreshes. */
+function fold(id, label, summary, text, open = false) {
+  const made = element('details', '', element('summary', '', label, element('code', '', summary.slice(0, 200))), element('pre', '', text));
+  made.open = page.unfolded.get(id) ?? open;
+  made.ontoggle = () => page.unfolded.set(id, made.open);
+  return made;
+}
+
+function value(id, label, json, open) {
+  return present(json) && fold(`${id} ${label}`, label, JSON.stringify(json), JSON.stringify(json, null, 2), open);
+}
+
+const trace = (id, text) => text && fold(id, 'Stack trace', '', text);
+
+function attempt(id, failure) {
+  return element('div', 'attempt', ...some(
+    element('div', 'muted', failure.attempt ? `Attempt ${failure.attempt} failed at ` : 'Failed at ', time(failure.time), failure.node && ` on ${failure.node}`),
+    element('div', '', failure.rootCause),
+    trace(`${id} ${failure.attempt}`, failure.stackTrace)));
+}
+
+/** A bar on the time axis of the step's round. A step that has not ended reaches the end of the axis. */
+function bar(step, { from, to }) {
+  const share = at => (at - from) / Math.max(1, to - from) * 98;
+  const left = share(Date.parse(step.started));
+  const made = element('div', TONES[step.outcome] ?? 'muted');
+  made.style.marginLeft = left + '%';
+  made.style.width = (TONES[step.outcome] === 'warn' ? 100 : share(Date.parse(step.started) + step.durationMillis)) - left + '%';
+  return element('div', 'track', made);
+}
+
+function row(run, step, axis) {
+  const id = `${step.round} ${step.slot}`;
+  const name = step.kind === 'CHILD' && step.key
+    ? Object.assign(element('a', 'link', step.name), { href: pageOf({ type: step.name, key: step.key }) }) : step.name;
+  const again = canRetry(run) && !step.replaced && !step.compensation && ['Retry from here', 'workflows/retry',
+    { type: run.type, key: run.key, slot: step.slot }, `Run the steps of ${run.key} from step ${step.slot} on again?`];
+  return element('div', step.replaced ? 'step replaced' : 'step',
+    element('div', 'head', ...some(
+      element('span', 'slot', step.slot), element('b', '', KINDS[step.kind] ? KINDS[step.kind] + ' ' : '', name), badge(step.outcome),
+      step.compensation && element('span', 'badge accent', 'compensation'), step.replaced && badge('replaced'),
+      step.attempts > 1 && element('span', 'muted', step.attempts + ' attempts'))),
+    element('div', 'when', bar(step, axis), time(step.started),
+      some(step.outcome !== 'PENDING' && duration(step.durationMillis), step.node).map(part => ' · ' + part).join(''), actions(again)),
+    element('div', 'body', ...some(
+      value(id, step.kind === 'CHILD' ? 'Input' : 'Arguments', step.arguments),
+      value(id, step.kind === 'SIGNAL' ? 'Value' : 'Result', step.result),
+      value(id, 'Answer', step.answer),
+      value(id, 'Checkpoint', step.checkpoint),
+      step.failure && !step.failures.length && element('div', 'attempt', step.failure),
+      ...step.failures.map(failure => attempt(id, failure)))));
+}
+
+function timeline(run, history) {
+  if (!history.length) return [element('p', 'muted', 'No steps are recorded.')];
+  const steps = history.toSorted((a, b) => a.round - b.round || a.slot - b.slot).slice(-page.steps);
+  const rounds = [...new Set(steps.map(step => step.round))];
+  const earlier = button('Show earlier steps', '', () => { page.steps += STEPS; refresh(); });
+  return [...some(steps.length < history.length && earlier), ...rounds.flatMap(round => {
+    const own = steps.filter(step => step.round === round);
+    const axis = {
+      from: Math.min(...own.map(step => Date.parse(step.started))),
+      to: Math.max(...own.map(step => Date.parse(step.started) + step.durationMillis)),
+    };
+    return some(run.retries > 0 && element('h3', 'round', round ? `After retry or restart ${round}` : 'First run'), ...own.map(step => row(run, step, axis)));
+  })];
+}
+
+function summary(run, history) {
+  const failed = canRetry(run) && history.findLast(step => !step.replaced && step.outcome === 'FAILED' && run.failure.includes(step.name));
+  const root = failed?.failures?.at(-1)?.rootCause;
+  return some(
+    element('div', 'facts', ...some(
+      fact('State', badge(run.state)), run.cancelRequested && isOpen(run) && fact('Cancellation', 'requested'),
+      ...Object.entries(run.attributes).map(([name, text]) => fact(name, text)),
+      run.status && fact('Status', run.status), run.waitingFor && fact(isOpen(run) ? 'Waiting for' : 'Unread', run.waitingFor),
+      fact('Started', time(run.started)), fact(isOpen(run) ? 'Updated' : 'Ended', time(run.updated)),
+      run.deadline && fact('Deadline', time(run.deadline)), run.retries > 0 && fact('Retries', run.retries),
+      fact('Version', run.version), fact('Run id', run.runId))),
+    run.failure && element('div', 'cause', ...some(
+      element('small', '', 'Failure'), run.failure,
+      root && element('small', '', 'Root cause'), root, trace('execution', run.stackTrace))));
+}
+
+function values(run) {
+  if (!run.valuesShown) return [element('p', 'muted', 'Only administrators see values and stack traces.')];
+  const all = some(
+    value('', 'Input', run.input, true), value('', 'Result', run.result, true),
+    ...Object.entries(run.published).map(([name, json]) => value('', 'Published ' + name, json, true)),
+    ...run.unreadSignals.map((signal, i) => value(i, `Unread ${signal.request ? 'request' : 'signal'} ${signal.name}`, signal.value)));
+  return all.length ? all : [element('p', 'muted', 'No values are kept.')];
+}
+
+function target(hash) {
+  const [, type, key] = hash.match(/^#\/workflows\/([^/]+)\/(.+)$/);
+  const decode = text => { try { return decodeURIComponent(text); } catch { return text; } };
+  return { type: decode(type), key: decode(key) };
+}
+
+function blank({ type, key }, text) {
+  show('execution-title', element('span', '', `${type} · ${key}`));
+  show('execution-info', element('p', 'muted', text));
+  ['history', 'execution-values'].forEach(id => show(id));
+}
+
+export async function execution() {
+  const wanted = target(location.hash);
+  if (page.hash !== location.hash) {
+    page = { hash: location.hash, unfolded: new Map(), steps: STEPS };
+    blank(wanted, 'Loading…');
+  }
+  try {
+    const [run, history] = await Promise.all([call('workflows/execution', wanted), call('workflows/history', wanted)]);
+    show('execution-title', element('span', '', `${run.type} · ${run.key}`), buttons(run));
+    show('execution-info', ...summary(run, history));
+    show('history', ...timeline(run, history));
+    show('execution-values', ...values(run));
+  } catch (error) {
+    if (error.status !== 404) throw error;
+    blank(wanted, 'There is no such execution. It was never started, was deleted, or its retention has ended.');
+  }
+}
