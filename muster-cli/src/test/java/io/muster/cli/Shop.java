@@ -64,7 +64,7 @@ final class Shop {
                 }
                 request.refuse("the price exceeds your limit");
             }
-            return wf.child(Delivery.class, cart.item()).await();
+            return wf.child(Delivery.class, cart.item()).join();
         }
     }
 

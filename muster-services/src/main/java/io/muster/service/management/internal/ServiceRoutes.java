@@ -108,7 +108,7 @@ record ServiceRoutes(Services services) {
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
                         in -> entities().messages(state(in), in.text("after"), in.number("limit", 100)).stream()
-.map(message -> in.caller.level() == Access.Level.ADMIN ? message : withoutArguments(message)).toList()),
+.map(message -> in.caller.level() == Access.Level.ADMIN ? message : withoutValues(message)).toList()),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",
@@ -121,9 +121,9 @@ record ServiceRoutes(Services services) {
                         in -> found(entities().drop(in.text("id"), state(in)), in)));
     }
 
-    private static StoredMessage withoutArguments(StoredMessage message) {
+    private static StoredMessage withoutValues(StoredMessage message) {
         return new StoredMessage(message.messageId(), message.type(), message.entityId(), message.method(), "",
-                message.state(), message.since(), message.deliveries(), message.failure());
+                message.state(), message.since(), message.deliveries(), Redaction.withoutValues(message.failure()));
     }
 
     private List<Route> entityStates() {

@@ -10,14 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Executions and steps as the API shows them. Values are members of the JSON, and only administrators get them. */
 public final class WorkflowViews {
-    /** A replay that passes other arguments parks its execution with a text that quotes both. */
-    private static final Pattern QUOTED_ARGUMENTS = Pattern.compile("(?s) with .*, but the code passes .*");
-
     private final boolean values;
 
     /** A {@link WorkflowInfo} with the fields of {@link WorkflowDetails}. An absent or hidden value is null. */
@@ -154,17 +150,13 @@ public final class WorkflowViews {
                 failed.attempt(),
                 failed.time(),
                 failed.node(),
-                values ? failed.text() : className(failed.text()),
-                values ? failed.rootCause() : className(failed.rootCause()),
+                failure(failed.text()),
+                failure(failed.rootCause()),
                 secret(failed.stackTrace()));
     }
 
-    private static String className(String failure) {
-        return failure.replaceFirst("(?s)[:\\s].*", "");
-    }
-
     private String failure(String text) {
-        return values ? text : QUOTED_ARGUMENTS.matcher(text).replaceFirst(" with other arguments than the code passes");
+        return values ? text : Redaction.withoutValues(text);
     }
 
     private String secret(String text) {

@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,5 +25,15 @@ class RedactionTest {
             })
     void otherSlashesStay(String message) {
         assertEquals(message, Redaction.withoutPaths(message));
+    }
+
+    @Test
+    void aFailureEndsBeforeTheValuesThatItMayQuote() {
+        assertEquals(
+                "activity 'Till.charge' failed in attempt 2: com.acme.Declined",
+                Redaction.withoutValues("activity 'Till.charge' failed in attempt 2: com.acme.Declined: card 4111"));
+        assertEquals(
+                "slot 1 records activity 'a' with other arguments than the code passes",
+                Redaction.withoutValues("slot 1 records activity 'a' with (4111), but the code passes (4112)"));
     }
 }

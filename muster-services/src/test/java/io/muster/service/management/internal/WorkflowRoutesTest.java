@@ -72,12 +72,12 @@ class WorkflowRoutesTest {
                 .activities(
                         Printer.class,
                         text -> {
-                            throw new IllegalStateException("jammed", new IOException("cannot print " + text));
+                            throw new IllegalStateException("jammed by " + text, new IOException("cannot print " + text));
                         },
                         name -> ActivityOptions.DEFAULT.withRetries(0));
         services.workflowRegistry().register(Desk.class, WorkflowOptions.named("desk"), () -> new Desk(printer));
         Mailer mailer = text -> {
-            throw new IllegalStateException("no mail server");
+            throw new IllegalStateException("cannot send " + text);
         };
         mailers.put(services.node().id(), services.entities()
                 .register(EntityType.builder("mailer", Mailer.class, context -> mailer).maxDeliveries(1).build()));
@@ -145,7 +145,8 @@ class WorkflowRoutesTest {
         cluster.sim().runFor(Duration.ofSeconds(5));
 
         assertTrue(send("n1", ADMIN, 200, "GET dead-letters", "").matches(".*'arguments':'[^'].*"));
-        assertTrue(send("n1", MONITOR, 200, "GET dead-letters", "").contains("'arguments':''"));
+        String shown = send("n1", MONITOR, 200, "GET dead-letters", "");
+        assertTrue(shown.contains("'arguments':''") && !shown.contains("private"), shown);
     }
 
     @Test

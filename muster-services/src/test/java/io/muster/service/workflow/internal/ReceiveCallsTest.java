@@ -67,7 +67,7 @@ class ReceiveCallsTest {
             }
             wf.receive("computed-" + input, Note.class);
             note(wf, "forwarded");
-            return wf.child(Child.class, input).await();
+            return wf.child(Child.class, input).join();
         }
 
         private void note(WorkflowContext wf, String name) {
