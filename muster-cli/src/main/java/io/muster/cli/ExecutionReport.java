@@ -18,8 +18,15 @@ record ExecutionReport(Output output, WorkflowDetails details) {
         output.either(Map.of("execution", execution(), "history", history), () -> {
             output.table(List.of(details.info()), COLUMNS.toArray(String[]::new));
             output.line("");
-            output.table(details.steps(), "slot=entry.slot", "kind=entry.kind", "name=entry.name",
-                    "outcome=entry.outcome", "attempts=entry.attempts", "time=entry.time", "failure=entry.failure");
+            output.table(
+                    details.steps(),
+                    "slot=entry.slot",
+                    "kind=entry.kind",
+                    "name=entry.name",
+                    "outcome=entry.outcome",
+                    "attempts=entry.attempts",
+                    "time=entry.time",
+                    "failure=entry.failure");
             output.line("");
             printValues(stackTraces);
             details.steps().forEach(step -> printStep(step, stackTraces));

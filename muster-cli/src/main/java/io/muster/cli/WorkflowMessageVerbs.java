@@ -74,7 +74,8 @@ class WorkflowMessageVerbs {
 
         StartOptions options() {
             StartOptions options = StartOptions.DEFAULT.withDelay(delay).withIfClosed(ifClosed);
-            for (Map.Entry<String, String> pair : WorkflowFilter.pairs(attributes).entrySet()) {
+            for (Map.Entry<String, String> pair :
+                    WorkflowFilter.pairs(attributes).entrySet()) {
                 options = options.withAttribute(pair.getKey(), pair.getValue());
             }
             if (deadline == null) {

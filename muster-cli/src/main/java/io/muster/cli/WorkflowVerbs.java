@@ -66,7 +66,8 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
     @Command(name = "search", description = "Lists executions, the latest start first.")
     void search(
             @Mixin WorkflowFilter filter,
-            @Option(names = "--limit", paramLabel = "N", defaultValue = "100", description = "The page size.") int size) {
+            @Option(names = "--limit", paramLabel = "N", defaultValue = "100", description = "The page size.")
+                    int size) {
         refuseEarlyFilter();
         print(operations().search(filter.search().withLimit(size)));
     }
@@ -79,10 +80,14 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
     @Command(name = "types", description = "Lists the workflows with the types of their inputs and signals.")
     void types() {
         List<WorkflowOperations.Signature> types = operations().types();
-        cli.output.either(types, () -> types.forEach(each -> {
-            cli.output.line(each.type() + "(" + each.input() + ")");
-            each.signals().forEach((name, classes) -> cli.output.line("  " + name + ": " + String.join(" or ", classes)));
-        }));
+        cli.output.either(
+                types,
+                () -> types.forEach(each -> {
+                    cli.output.line(each.type() + "(" + each.input() + ")");
+                    each.signals()
+                            .forEach((name, classes) ->
+                                    cli.output.line("  " + name + ": " + String.join(" or ", classes)));
+                }));
     }
 
     @Command(name = "show", description = "Shows an execution, its steps and their values.")
@@ -96,8 +101,10 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
     @Command(name = "published", description = "Shows the values that an execution has published.")
     void published(@Parameters(paramLabel = "TYPE") String name, @Parameters(paramLabel = "KEY") String key) {
         Map<String, String> values = operations().published(name, key);
-        cli.output.either(ExecutionReport.values(values), () -> values.forEach((each, json) ->
-                cli.output.line(each + ": " + (json.isEmpty() ? "(only administrators see values)" : json))));
+        cli.output.either(
+                ExecutionReport.values(values),
+                () -> values.forEach((each, json) ->
+                        cli.output.line(each + ": " + (json.isEmpty() ? "(only administrators see values)" : json))));
     }
 
     @Command(name = "export", description = "Prints the history for a replay in a test. It masks no value.")
@@ -112,7 +119,9 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
     void retry(
             @Mixin WorkflowTarget target,
             @Option(names = "--from", paramLabel = "SLOT", description = "Runs the steps from this one on again.")
-                    @Nullable Integer slot) throws InterruptedException {
+                    @Nullable
+                    Integer slot)
+            throws InterruptedException {
         refuseEarlyFilter();
         if (slot != null) {
             target.requireOne("--from");
@@ -141,8 +150,8 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         if (target.name == null) {
             refuseEarlyFilter();
         }
-        target.apply(cli, WorkflowSearch.Action.CANCEL, "the cancellation is requested",
-                (name, key) -> cli.client().cancelWorkflow(name, key));
+        target.apply(cli, WorkflowSearch.Action.CANCEL, "the cancellation is requested", (name, key) -> cli.client()
+                .cancelWorkflow(name, key));
     }
 
     @Command(name = "terminate", description = "Ends executions without compensations.")
@@ -156,8 +165,8 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         if (!reason.isEmpty()) {
             target.requireOne("--reason");
         }
-        target.apply(cli, WorkflowSearch.Action.TERMINATE, "the execution is terminated",
-                (name, key) -> cli.client().terminateWorkflow(name, key, reason));
+        target.apply(cli, WorkflowSearch.Action.TERMINATE, "the execution is terminated", (name, key) -> cli.client()
+                .terminateWorkflow(name, key, reason));
     }
 
     @Command(name = "resume", description = "Replays a parked execution.")

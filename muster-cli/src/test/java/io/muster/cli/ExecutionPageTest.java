@@ -41,7 +41,8 @@ class ExecutionPageTest {
             retry(browser, shop);
             browser.post("/url", Map.of("url", page + "/checkout/order-1043"));
             browser.awaitText("#execution-values pre", MARKUP);
-            assertEquals(true, browser.run("return !window.planted && !document.querySelector('main script, main img')"));
+            assertEquals(
+                    true, browser.run("return !window.planted && !document.querySelector('main script, main img')"));
             retryMany(browser, shop);
             startAndAsk(browser, shop);
             for (Object line : (List<?>) browser.post("/se/log", Map.of("type", "browser"))) {
@@ -53,7 +54,8 @@ class ExecutionPageTest {
             DashboardTest.signIn(browser, TestNode.MONITOR);
             browser.awaitText("#history", "Payments.charge");
             browser.awaitText("#execution-values", "Only administrators");
-            assertFalse(text(browser).matches("(?s).*(green tea|24\\.9|shelf-7|receipt-|Shop\\.java).*"), text(browser));
+            assertFalse(
+                    text(browser).matches("(?s).*(green tea|24\\.9|shelf-7|receipt-|Shop\\.java).*"), text(browser));
             assertEquals(0L, browser.run("return document.querySelectorAll('.actions button').length"));
         }
     }
@@ -65,8 +67,9 @@ class ExecutionPageTest {
     private static void findAndRead(Browser browser) throws IOException {
         browser.awaitText("#workflow-counts", "3 failed");
         browser.type("#workflow-attributes", "customer=42");
-        TestCluster.until("one order is left", () -> browser.run("return document.querySelectorAll('#executions .link').length")
-                .equals(1L));
+        TestCluster.until(
+                "one order is left", () -> browser.run("return document.querySelectorAll('#executions .link').length")
+                        .equals(1L));
         browser.click("#executions .link", "order-1042");
         browser.awaitText(".cause", "java.net.ConnectException: Connection refused");
         browser.awaitText(".step .head", "Warehouse.releaseokcompensation");

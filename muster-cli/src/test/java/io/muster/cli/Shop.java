@@ -27,7 +27,8 @@ final class Shop {
     volatile boolean partnerWorks = true;
     private final Workflows workflows;
 
-    public record Cart(String item, BigDecimal price, @Sensitive String card) {}
+    public record Cart(
+            String item, BigDecimal price, @Sensitive String card) {}
 
     public record Approval(String by, long limit) {}
 
@@ -72,7 +73,8 @@ final class Shop {
         workflows = services.workflows();
         WorkflowRegistry registry = services.workflowRegistry();
         ActivityContext activity = registry.activityContext();
-        ActivityOptions twice = ActivityOptions.DEFAULT.withRetries(1).withBackoff(Backoff.CONSTANT, Duration.ofMillis(200));
+        ActivityOptions twice =
+                ActivityOptions.DEFAULT.withRetries(1).withBackoff(Backoff.CONSTANT, Duration.ofMillis(200));
         Warehouse warehouse = registry.activities(
                 Warehouse.class,
                 new Warehouse() {

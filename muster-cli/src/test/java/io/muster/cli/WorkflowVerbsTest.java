@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The verbs below {@code workflows}, and with them the client's calls. */
 class WorkflowVerbsTest {
-    private static final String CART = "{\"item\":\"pot\",\"price\":120.123456789012345678901,\"card\":\"" + Shop.CARD + "\"}";
+    private static final String CART =
+            "{\"item\":\"pot\",\"price\":120.123456789012345678901,\"card\":\"" + Shop.CARD + "\"}";
 
     @TempDir
     static Path directory;
@@ -53,10 +54,13 @@ class WorkflowVerbsTest {
         expect(0, "\"state\":\"FAILED\",\"count\":3", "counts --json");
         expect(0, "root cause: java.net.ConnectException", "show checkout f1");
         expect(0, "Shop.java", "show checkout f1 --stack-traces");
-        assertFalse(expect(0, "\"input\":{\"item\":\"tea\",\"price\":24.90,", "show checkout f1 --json").contains(Shop.CARD));
-        assertFalse(expect(0, "Payments.charge", "show checkout f1 --token " + TestNode.MONITOR).contains("24.90"));
+        assertFalse(expect(0, "\"input\":{\"item\":\"tea\",\"price\":24.90,", "show checkout f1 --json")
+                .contains(Shop.CARD));
+        assertFalse(expect(0, "Payments.charge", "show checkout f1 --token " + TestNode.MONITOR)
+                .contains("24.90"));
         expect(MusterCli.DENIED, "muster-admin", "export checkout f1 --token " + TestNode.MONITOR);
-        assertEquals(Optional.empty(), cluster.on("n1").services.workflows().verify(expect(0, "", "export checkout f1")));
+        assertEquals(
+                Optional.empty(), cluster.on("n1").services.workflows().verify(expect(0, "", "export checkout f1")));
 
         expect(0, "2 matched, none changed", "retry --attribute customer=7 --dry-run");
         expect(0, "2 changed", "retry --attribute customer=7");
@@ -67,8 +71,12 @@ class WorkflowVerbsTest {
         shop.await("f2", WorkflowState.COMPLETED);
         expect(0, "deleted", "delete checkout f3");
         expect(MusterCli.FAILED, "MUSTER-0880", "show checkout f3");
-        assertEquals(List.of("f1", "f2", "f2", "f3"),
-                shop.charges.stream().filter(key -> key.startsWith("f")).sorted().toList());
+        assertEquals(
+                List.of("f1", "f2", "f2", "f3"),
+                shop.charges.stream()
+                        .filter(key -> key.startsWith("f"))
+                        .sorted()
+                        .toList());
     }
 
     @Test
@@ -80,11 +88,17 @@ class WorkflowVerbsTest {
         expect(MusterCli.FAILED, "exceeds your limit", "request checkout s1 approve {\"by\":\"ann\",\"limit\":5}");
         expect(0, "{\"stage\":\"paid\"}", "published checkout s1 --json");
         expect(0, "\"approved by bo\"", "request checkout s1 approve {\"by\":\"bo\",\"limit\":500}");
-        expect(0, "is started", "start checkout s2 " + CART + " --signal approve --value {\"by\":\"bo\",\"limit\":500}");
+        expect(
+                0,
+                "is started",
+                "start checkout s2 " + CART + " --signal approve --value {\"by\":\"bo\",\"limit\":500}");
         shop.await("s2", WorkflowState.COMPLETED);
         expect(0, "is started", "start checkout s3 " + CART + " --delay 1h --attribute late=yes");
         expect(0, "stored", "signal checkout s3 approve {\"by\":\"bo\",\"limit\":1}");
-        expect(MusterCli.UNKNOWN, "MUSTER-0965", "request checkout s3 approve {\"by\":\"bo\",\"limit\":1} --timeout 200ms");
+        expect(
+                MusterCli.UNKNOWN,
+                "MUSTER-0965",
+                "request checkout s3 approve {\"by\":\"bo\",\"limit\":1} --timeout 200ms");
         expect(0, "1 changed", "terminate --attribute late=yes");
     }
 

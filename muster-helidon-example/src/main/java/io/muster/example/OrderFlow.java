@@ -51,7 +51,8 @@ public class OrderFlow implements WorkflowCode<Order, String> {
             throw new WorkflowFailure("the order was rejected");
         }
         // A real code would come from an activity, because this generator is not secure.
-        approval.answer(new Confirmation(order.cents(), Integer.toString(wf.random().nextInt(100_000, 1_000_000))));
+        approval.answer(
+                new Confirmation(order.cents(), Integer.toString(wf.random().nextInt(100_000, 1_000_000))));
 
         wf.status("shipping");
         warehouse.ship(order.cents());

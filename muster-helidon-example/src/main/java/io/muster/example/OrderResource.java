@@ -65,7 +65,8 @@ public class OrderResource {
     private WorkflowHandle<String> start(String id, Order order, @Nullable String customer) {
         if (customer != null) {
             try {
-                return workflows.start(OrderFlow.class, id, order, StartOptions.DEFAULT.withAttribute(CUSTOMER, customer));
+                return workflows.start(
+                        OrderFlow.class, id, order, StartOptions.DEFAULT.withAttribute(CUSTOMER, customer));
             } catch (ServiceException e) {
                 requireUpgrading(e);
             }
@@ -141,7 +142,8 @@ public class OrderResource {
     @GET
     @Path("/{id}/charged")
     public Response charged(@PathParam("id") String id) {
-        return Rest.json(200, "cents", order(id).published(OrderFlow.CHARGED, Long.class).orElse(null));
+        return Rest.json(
+                200, "cents", order(id).published(OrderFlow.CHARGED, Long.class).orElse(null));
     }
 
     /** Continues a failed order. */
@@ -170,7 +172,10 @@ public class OrderResource {
 
     /** Returns a page of order ids, those of a customer with the latest first. The last page has an empty cursor. */
     @GET
-    public Response list(@QueryParam("state") @Nullable String state, @QueryParam("cursor") @Nullable String cursor, @QueryParam(CUSTOMER) @Nullable String customer) {
+    public Response list(
+            @QueryParam("state") @Nullable String state,
+            @QueryParam("cursor") @Nullable String cursor,
+            @QueryParam(CUSTOMER) @Nullable String customer) {
         WorkflowQuery query = WorkflowQuery.ALL
                 .withType(OrderFlow.NAME)
                 .withState(state(state))

@@ -114,20 +114,26 @@ class OrdersIT {
     }
 
     @Test
-    void anOrderThatFailedAtThePartnerIsFoundRetriedAndConfirmed() {
+    void anOrderThatFailedAtThePartnerIsFoundRetriedAndConfirmed() throws Exception {
         String token = "t".repeat(32);
         try (TestSink sink = new TestSink();
                 ProcessCluster cluster = ProcessCluster.start(
-                        1, directory, ExampleNodes.command(sink.option(), "-Dmuster.management.admin-token=" + token))) {
+                        1,
+                        directory,
+                        ExampleNodes.command(sink.option(), "-Dmuster.management.admin-token=" + token))) {
             cluster.awaitReady();
             NodeProcess node = cluster.node("n1");
-            assertEquals(200, node.http().post("/partner/break", "text/plain", "", "").code());
+            assertEquals(
+                    200,
+                    node.http().post("/partner/break", "text/plain", "", "").code());
             accepted(() -> node.http().put("/orders/o", "{\"cents\":900,\"customer\":\"42\"}"));
             assertEquals("FAILED", end(node, "o"));
             assertEquals("o", node.http().get("/orders?customer=42").field("ids"));
             assertEquals("", node.http().get("/orders?customer=43").field("ids"));
 
-            assertEquals(200, node.http().post("/partner/repair", "text/plain", "", "").code());
+            assertEquals(
+                    200,
+                    node.http().post("/partner/repair", "text/plain", "", "").code());
             accepted(() -> node.http().post("/orders/o/retry", "text/plain", "", ""));
             String code = node.http()
                     .post("/orders/o/approval?waitMs=10000", "application/json", "{\"approved\":true}", "k")

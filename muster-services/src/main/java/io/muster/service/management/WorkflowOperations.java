@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, inspects, repairs, starts and asks workflow executions through the management API. Values are JSON text, which
- * the node checks against the Java types of the workflow. Each call throws {@link ManagementException} if it fails. This
- * class is thread-safe.
+ * the node checks against the Java types of the workflow. Each call throws {@link ManagementException} if it fails.
+ * This class is thread-safe.
  *
  * @see ManagementClient#workflowOperations
  */
@@ -198,8 +198,8 @@ public final class WorkflowOperations {
             throws InterruptedException {
         WorkflowSearch.Progress sum = new WorkflowSearch.Progress(0, 0, 0, List.of(), search.cursor());
         do {
-            sum = sum.plus(
-                    applyToPage(filter(search.withCursor(sum.cursor()), "action", action, "all", all, "dryRun", dryRun)));
+            sum = sum.plus(applyToPage(
+                    filter(search.withCursor(sum.cursor()), "action", action, "all", all, "dryRun", dryRun)));
             onProgress.accept(sum);
         } while (!sum.cursor().isEmpty());
         return sum;
@@ -228,7 +228,8 @@ public final class WorkflowOperations {
      * @param signal the signal, or null
      * @return the execution
      */
-    public Started start(String type, String key, @Nullable String input, StartOptions options, @Nullable Message signal) {
+    public Started start(
+            String type, String key, @Nullable String input, StartOptions options, @Nullable Message signal) {
         String deadline = options.deadline()
                 .map(Instant::toString)
                 .or(() -> options.timeLimit().map(limit -> limit.toMillis() + "ms"))

@@ -132,7 +132,8 @@ final class Arguments {
     Optional<Instant> instant(String name) {
         try {
             // An unescaped plus in a query arrives as a space.
-            return optional(name).map(text -> OffsetDateTime.parse(text.strip().replace(' ', '+')).toInstant());
+            return optional(name).map(text -> OffsetDateTime.parse(text.strip().replace(' ', '+'))
+                    .toInstant());
         } catch (DateTimeParseException e) {
             throw invalid(name, "a time such as 2026-01-31T12:00:00Z");
         }

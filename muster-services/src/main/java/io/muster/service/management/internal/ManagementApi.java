@@ -31,7 +31,22 @@ public final class ManagementApi {
 
     private static final Logger AUDIT = System.getLogger("io.muster.audit");
     private static final Map<String, String> FILES = Map.of(
-            "index.html", "text/html", "app.js", "text/javascript", "common.js", "text/javascript", "workflows.js", "text/javascript", "execution.js", "text/javascript", "send.js", "text/javascript", "app.css", "text/css", "icon.svg", "image/svg+xml");
+            "index.html",
+            "text/html",
+            "app.js",
+            "text/javascript",
+            "common.js",
+            "text/javascript",
+            "workflows.js",
+            "text/javascript",
+            "execution.js",
+            "text/javascript",
+            "send.js",
+            "text/javascript",
+            "app.css",
+            "text/css",
+            "icon.svg",
+            "image/svg+xml");
 
     private final Map<String, Route> routes = new TreeMap<>();
     private final MusterNode node;

@@ -125,7 +125,9 @@ final class OpenApi {
                 Map<String, Object> schema = schema(component.getGenericType());
                 properties.put(
                         component.getName(),
-                        component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !schema.isEmpty() ? nullable(schema) : schema);
+                        component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !schema.isEmpty()
+                                ? nullable(schema)
+                                : schema);
             }
             schemas.put(raw.getSimpleName(), object("type", "object", "properties", properties));
             return object("$ref", "#/components/schemas/" + raw.getSimpleName());

@@ -22,7 +22,12 @@ import java.util.stream.Stream;
 /** The routes of the services. Those of a service that this node does not run answer 404. */
 record ServiceRoutes(Services services) {
     List<Route> routes() {
-        return Stream.of(tasks(), new WorkflowRoutes(this::workflows).routes(), topicRoutes(), deadLetters(), entityStates())
+        return Stream.of(
+                        tasks(),
+                        new WorkflowRoutes(this::workflows).routes(),
+                        topicRoutes(),
+                        deadLetters(),
+                        entityStates())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -108,7 +113,9 @@ record ServiceRoutes(Services services) {
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
                         in -> entities().messages(state(in), in.text("after"), in.number("limit", 100)).stream()
-.map(message -> in.caller.level() == Access.Level.ADMIN ? message : withoutValues(message)).toList()),
+                                .map(message ->
+                                        in.caller.level() == Access.Level.ADMIN ? message : withoutValues(message))
+                                .toList()),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",
@@ -122,8 +129,16 @@ record ServiceRoutes(Services services) {
     }
 
     private static StoredMessage withoutValues(StoredMessage message) {
-        return new StoredMessage(message.messageId(), message.type(), message.entityId(), message.method(), "",
-                message.state(), message.since(), message.deliveries(), Redaction.withoutValues(message.failure()));
+        return new StoredMessage(
+                message.messageId(),
+                message.type(),
+                message.entityId(),
+                message.method(),
+                "",
+                message.state(),
+                message.since(),
+                message.deliveries(),
+                Redaction.withoutValues(message.failure()));
     }
 
     private List<Route> entityStates() {

@@ -264,7 +264,8 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
     }
 
     private WorkflowViews.Answer request(Arguments in) {
-        String id = in.optional("idempotencyKey").orElseGet(() -> UUID.randomUUID().toString());
+        String id =
+                in.optional("idempotencyKey").orElseGet(() -> UUID.randomUUID().toString());
         var request = new JsonCalls.Message(in.text("name"), in.json("value"), in.text("valueType"), id);
         try {
             String answer = json().request(in.text("type"), in.text("key"), request, in.timeout());

@@ -116,7 +116,8 @@ public final class WorkflowViews {
                 value(details.result()),
                 secret(details.stackTrace()),
                 details.unreadSignals().stream()
-                        .map(signal -> new Signal(signal.name(), signal.type(), value(signal.value()), signal.request()))
+                        .map(signal ->
+                                new Signal(signal.name(), signal.type(), value(signal.value()), signal.request()))
                         .toList(),
                 published);
     }

@@ -104,7 +104,8 @@ final class ClassOutline {
                     links.put(index, new Link(tag, index, 0));
                 }
                 case 8 -> links.put(index, new Link(tag, in.readUnsignedShort(), 0));
-                case 9, 10, 11, 12, 18 -> links.put(index, new Link(tag, in.readUnsignedShort(), in.readUnsignedShort()));
+                case 9, 10, 11, 12, 18 ->
+                    links.put(index, new Link(tag, in.readUnsignedShort(), in.readUnsignedShort()));
                 case 3, 4, 17 -> in.skipNBytes(4);
                 case 5, 6 -> in.skipNBytes(8);
                 case 16, 19, 20 -> in.skipNBytes(2);

@@ -159,7 +159,8 @@ final class ConstantFlow {
         if (receiver == 0 && field.name().equals("TYPE") && field.owner().startsWith("java.lang.")) {
             // The compiler writes this for a literal such as int.class.
             stack.add(Set.of(new ClassName(field.owner())));
-        } else if (receiver == 0 && field.descriptor().equals("L" + field.owner().replace('.', '/') + ";")) {
+        } else if (receiver == 0
+                && field.descriptor().equals("L" + field.owner().replace('.', '/') + ";")) {
             stack.add(Set.of(new EnumConstant(field.name())));
         } else {
             stack.add(program.read(field));

@@ -36,7 +36,10 @@ public final class JsonCalls {
      * @param idempotencyKey its key, or null
      */
     public record Message(
-            String name, String json, String valueType, @Nullable String idempotencyKey) {}
+            String name,
+            String json,
+            String valueType,
+            @Nullable String idempotencyKey) {}
 
     /**
      * What a workflow takes.

@@ -28,7 +28,8 @@ final class KnownSignals {
 
     /** Notes that the code has waited for a signal on this node. */
     synchronized void see(String name, Class<?> type) {
-        seen.addLast(new Signal(name, type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type));
+        seen.addLast(new Signal(
+                name, type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type));
         if (seen.size() > SEEN_MAX) {
             seen.removeFirst();
         }

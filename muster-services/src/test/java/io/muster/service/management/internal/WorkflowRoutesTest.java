@@ -72,29 +72,35 @@ class WorkflowRoutesTest {
                 .activities(
                         Printer.class,
                         text -> {
-                            throw new IllegalStateException("jammed by " + text, new IOException("cannot print " + text));
+                            throw new IllegalStateException(
+                                    "jammed by " + text, new IOException("cannot print " + text));
                         },
                         name -> ActivityOptions.DEFAULT.withRetries(0));
         services.workflowRegistry().register(Desk.class, WorkflowOptions.named("desk"), () -> new Desk(printer));
         Mailer mailer = text -> {
             throw new IllegalStateException("cannot send " + text);
         };
-        mailers.put(services.node().id(), services.entities()
-                .register(EntityType.builder("mailer", Mailer.class, context -> mailer).maxDeliveries(1).build()));
+        mailers.put(
+                services.node().id(),
+                services.entities()
+                        .register(EntityType.builder("mailer", Mailer.class, context -> mailer)
+                                .maxDeliveries(1)
+                                .build()));
         apis.put(services.node().id(), new ManagementApi(services, key -> Optional.empty()));
     }
 
     /** Sends "METHOD path?query" with a body in which single quotes stand for double ones, and checks the status. */
     private String send(String node, String token, int status, String line, String body) throws IOException {
         String[] parts = line.split("[ ?]", 3);
-        ApiResponse response = apis.get(node).handle(new ApiRequest(
-                parts[0],
-                parts[1],
-                parts.length > 2 ? parts[2] : "",
-                Map.of("Authorization", "Bearer " + token)::get,
-                new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8)),
-                null,
-                role -> false));
+        ApiResponse response = apis.get(node)
+                .handle(new ApiRequest(
+                        parts[0],
+                        parts[1],
+                        parts.length > 2 ? parts[2] : "",
+                        Map.of("Authorization", "Bearer " + token)::get,
+                        new ByteArrayInputStream(body.replace('\'', '"').getBytes(UTF_8)),
+                        null,
+                        role -> false));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         response.body().writeTo(out);
         assertEquals(status, response.status(), out::toString);
@@ -107,7 +113,11 @@ class WorkflowRoutesTest {
     }
 
     private void start(String key, String more) throws IOException {
-        expect(200, "'created':true", "POST workflows/start?type=desk&key=" + key + more, "{'input':{'text':'private'}}");
+        expect(
+                200,
+                "'created':true",
+                "POST workflows/start?type=desk&key=" + key + more,
+                "{'input':{'text':'private'}}");
     }
 
     private WorkflowState state(String key) {
@@ -153,7 +163,12 @@ class WorkflowRoutesTest {
     void everyNodeMasksTheAnswerToARequest() throws IOException {
         start("k", "");
         for (String node : List.of("n1", "n2", "n3")) {
-            String answer = send(node, ADMIN, 200, "POST workflows/request?type=desk&key=k&name=ask&idempotencyKey=1", "{'value':{'text':'hi'}}");
+            String answer = send(
+                    node,
+                    ADMIN,
+                    200,
+                    "POST workflows/request?type=desk&key=k&name=ask&idempotencyKey=1",
+                    "{'value':{'text':'hi'}}");
             assertTrue(answer.contains("'text':'hi'") && !answer.contains("pin-1234"), answer);
         }
     }

@@ -55,10 +55,13 @@ class ReceiveCallsTest {
             wf.receive(Names.BY_ENUM.name(), int.class);
             wf.receiveRequest("limit", Note.class, input > 5 ? Duration.ofDays(input * 2) : Duration.ZERO);
             wf.receive(input == 1 ? "either" : "or", String.class);
-            wf.receive("switch", Long.class, switch (input.intValue()) {
-                case 1, 2, 3 -> Duration.ofMillis((long) (input * 1.5));
-                default -> Duration.ZERO;
-            });
+            wf.receive(
+                    "switch",
+                    Long.class,
+                    switch (input.intValue()) {
+                        case 1, 2, 3 -> Duration.ofMillis((long) (input * 1.5));
+                        default -> Duration.ZERO;
+                    });
             String local = "local";
             try {
                 wf.compensate(() -> wf.receive("lambda", Boolean.class));
@@ -84,8 +87,17 @@ class ReceiveCallsTest {
     @Test
     void constantsAreFollowedThroughBranchesFieldsAndMethods() {
         assertEquals(
-                new TreeSet<>(List.of("constant Note", "BY_ENUM Integer", "limit Note", "either String", "or String",
-                        "switch Long", "lambda Boolean", "local Note", "forwarded Note", "inherited Double")),
+                new TreeSet<>(List.of(
+                        "constant Note",
+                        "BY_ENUM Integer",
+                        "limit Note",
+                        "either String",
+                        "or String",
+                        "switch Long",
+                        "lambda Boolean",
+                        "local Note",
+                        "forwarded Note",
+                        "inherited Double")),
                 scan(Busy.class));
     }
 
