@@ -112,10 +112,7 @@ record ServiceRoutes(Services services) {
                         "state after limit",
                         "Lists dead letters, or the stored messages in another state.",
                         StoredMessage.class,
-                        in -> entities().messages(state(in), in.text("after"), in.number("limit", 100)).stream()
-                                .map(message ->
-                                        in.caller.level() == Access.Level.ADMIN ? message : withoutValues(message))
-                                .toList()),
+                        this::messages),
                 Route.change(
                         "dead-letters/requeue",
                         "id!",
@@ -126,6 +123,14 @@ record ServiceRoutes(Services services) {
                         "id! state",
                         "Deletes a dead letter, or a stored message in another state.",
                         in -> found(entities().drop(in.text("id"), state(in)), in)));
+    }
+
+    private List<StoredMessage> messages(Arguments in) {
+        List<StoredMessage> found = MessageSecrets.withheld(
+                entities(), entities().messages(state(in), in.text("after"), in.number("limit", 100)));
+        return in.caller.level() == Access.Level.ADMIN
+                ? found
+                : found.stream().map(ServiceRoutes::withoutValues).toList();
     }
 
     private static StoredMessage withoutValues(StoredMessage message) {
