@@ -2,7 +2,6 @@ package io.muster.service.management;
 
 import io.muster.Outcome;
 import io.muster.service.internal.json.Json;
-import io.muster.service.management.internal.WorkflowViews;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
@@ -13,9 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -88,53 +87,56 @@ public final class WorkflowOperations {
      * release. The steps are read after the description, so they may be newer.
      */
     public WorkflowDetails details(String type, String key) {
-        Map<?, ?> found = endpoints.get(Map.class, "workflows/execution", "type", type, "key", key);
+        Map<?, ?> run = endpoints.get(Map.class, "workflows/execution", "type", type, "key", key);
         List<?> steps = endpoints.get(List.class, "workflows/history", "type", type, "key", key);
-        WorkflowViews.Execution run = Json.as(
-                withDefaults(found, Map.of("retries", 0L, "valuesShown", false, "stackTrace", "")),
-                WorkflowViews.Execution.class);
+        Map<String, String> attributes = new TreeMap<>();
+        Map<?, ?> given = field(run, "attributes", Map.class, Map.of());
+        given.forEach((name, value) -> attributes.put(String.valueOf(name), String.valueOf(value)));
+        List<?> unread = field(run, "unreadSignals", List.class, List.of());
         return new WorkflowDetails(
-                Json.as(found, WorkflowInfo.class),
-                run.attributes(),
-                run.deadline(),
-                text(run.input()),
-                text(run.result()),
-                run.stackTrace(),
+                Json.as(run, WorkflowInfo.class),
+                attributes,
+                Optional.ofNullable(run.get("deadline")).map(time -> Json.as(time, Instant.class)),
+                text(run.get("input")),
+                text(run.get("result")),
+                field(run, "stackTrace", String.class, ""),
                 steps.stream().map(step -> step((Map<?, ?>) step)).toList(),
-                run.unreadSignals().stream()
-                        .map(signal -> new WorkflowDetails.Signal(
-                                signal.name(), signal.type(), text(signal.value()), signal.request()))
-                        .toList(),
-                texts(run.published()),
-                run.retries());
+                unread.stream().map(signal -> unread((Map<?, ?>) signal)).toList(),
+                texts(field(run, "published", Map.class, Map.of())),
+                field(run, "retries", Long.class, 0L).intValue());
     }
 
-    private static WorkflowDetails.Step step(Map<?, ?> found) {
-        HistoryEntry entry = Json.as(found, HistoryEntry.class);
-        Map<String, Object> defaults = new HashMap<>(Map.of("round", 0L, "replaced", false, "compensation", false));
-        defaults.putAll(Map.of("started", entry.time().toString(), "durationMillis", 0L, "node", "", "key", ""));
-        WorkflowViews.Step step = Json.as(withDefaults(found, defaults), WorkflowViews.Step.class);
+    private static WorkflowDetails.Step step(Map<?, ?> step) {
+        HistoryEntry entry = Json.as(step, HistoryEntry.class);
+        List<?> failures = field(step, "failures", List.class, List.of());
         return new WorkflowDetails.Step(
                 entry,
-                step.round(),
-                step.replaced(),
-                step.compensation(),
-                step.started(),
-                step.durationMillis(),
-                step.node(),
-                step.key(),
-                text(step.arguments()),
-                text(step.result()),
-                text(step.answer()),
-                text(step.checkpoint()),
-                step.failures());
+                field(step, "round", Long.class, 0L).intValue(),
+                field(step, "replaced", Boolean.class, false),
+                field(step, "compensation", Boolean.class, false),
+                field(step, "started", Instant.class, entry.time()),
+                field(step, "durationMillis", Long.class, 0L),
+                field(step, "node", String.class, ""),
+                field(step, "key", String.class, ""),
+                text(step.get("arguments")),
+                text(step.get("result")),
+                text(step.get("answer")),
+                text(step.get("checkpoint")),
+                failures.stream().map(each -> Json.as(each, WorkflowDetails.Failure.class)).toList());
+    }
+
+    private static WorkflowDetails.Signal unread(Map<?, ?> signal) {
+        return new WorkflowDetails.Signal(
+                field(signal, "name", String.class, ""),
+                field(signal, "type", String.class, ""),
+                text(signal.get("value")),
+                field(signal, "request", Boolean.class, false));
     }
 
     /** A node of an older release sends fewer fields. */
-    private static Map<?, ?> withDefaults(Map<?, ?> found, Map<String, Object> defaults) {
-        Map<Object, @Nullable Object> all = new HashMap<>(defaults);
-        all.putAll(found);
-        return all;
+    private static <T> T field(Map<?, ?> object, String name, Class<T> type, T absent) {
+        Object value = object.get(name);
+        return value == null ? absent : Json.as(value, type);
     }
 
     private static String text(@Nullable Object value) {
@@ -262,8 +264,8 @@ public final class WorkflowOperations {
      */
     public String request(String type, String key, Message request) {
         return Json.write(endpoints
-                .post(WorkflowViews.Answer.class, "workflows/request", message(type, key, "name", request))
-                .answer());
+                .post(Map.class, "workflows/request", message(type, key, "name", request))
+                .get("answer"));
     }
 
     private static @Nullable Object[] message(String type, String key, String nameParameter, Message message) {
