@@ -122,7 +122,9 @@ public final class WorkflowOperations {
                 text(step.get("result")),
                 text(step.get("answer")),
                 text(step.get("checkpoint")),
-                failures.stream().map(each -> Json.as(each, WorkflowDetails.Failure.class)).toList());
+                failures.stream()
+                        .map(each -> Json.as(each, WorkflowDetails.Failure.class))
+                        .toList());
     }
 
     private static WorkflowDetails.Signal unread(Map<?, ?> signal) {
