@@ -56,7 +56,7 @@ public record WorkflowSearch(
      *
      * @param matched the executions in a state that the action applies to
      * @param changed those that have accepted it; 0 in a dry run
-     * @param refused those that have not
+     * @param refused those that have not; a dry run counts only failed children, which a bulk retry leaves out
      * @param examples the first 100 matches as {@code type/key} in a dry run; otherwise the first 100 refusals
      * @param cursor continues the search; empty at its end
      */

@@ -5,9 +5,11 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 
 /** Applies an operator's action to the executions on one page of a search. */
 final class BulkActions {
@@ -29,9 +31,14 @@ final class BulkActions {
                 .filter(info -> applies(action, info.state()))
                 .toList();
         List<String> examples = new ArrayList<>();
+        int children = 0;
         for (WorkflowInfo info : matched) {
             try {
-                if (dryRun) {
+                if (action == WorkflowSearch.Action.RETRY && info.state().closed() && isChild(info)) {
+                    // The retry of its parent starts a new child, so both would do the work.
+                    examples.add(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
+                    children++;
+                } else if (dryRun) {
                     examples.add(info.type() + "/" + info.key());
                 } else {
                     apply(engine, action, info);
@@ -43,13 +50,20 @@ final class BulkActions {
                 examples.add(String.valueOf(e.getMessage()));
             }
         }
-        int refused = dryRun ? 0 : examples.size();
+        int refused = dryRun ? children : examples.size();
         return new WorkflowSearch.Progress(
                 matched.size(),
                 dryRun ? 0 : matched.size() - refused,
                 refused,
                 examples.subList(0, Math.min(examples.size(), EXAMPLES_MAX)),
                 page.cursor());
+    }
+
+    /** Both engines derive the run id of a child from its key. */
+    private static boolean isChild(WorkflowInfo info) {
+        return UUID.nameUUIDFromBytes(info.key().getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .equals(info.runId());
     }
 
     private static boolean applies(WorkflowSearch.Action action, WorkflowState state) {

@@ -59,7 +59,7 @@ record Extras(
      */
     record RetryPoint(int failedSlot, int calls, List<Seen> seen) {}
 
-    /** A failed step, and the number of steps that the code had made when it saw the failure. */
+    /** A failed or cancelled step, and the number of steps that the code had made when it saw or cancelled it. */
     record Seen(int slot, int calls) {}
 
     Extras with(@Nullable Compensations nextCompensations, @Nullable RetryPoint nextPoint) {

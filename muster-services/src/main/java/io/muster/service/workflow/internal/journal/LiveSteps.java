@@ -65,6 +65,7 @@ final class LiveSteps extends ReplaySteps {
     private boolean stalled;
     private boolean warned;
     private long nextSlotNote;
+    private long valuesDue;
 
     private record Call(ActivityType type, Bytes arguments) {}
 
@@ -164,6 +165,7 @@ final class LiveSteps extends ReplaySteps {
     @Override
     public void withdraw(int slot) {
         check();
+        withdrew(slot);
         withdrawn.add(slot);
         recordWithdrawals(List.of(slot));
     }
@@ -282,6 +284,10 @@ final class LiveSteps extends ReplaySteps {
     @Override
     Slot await(int slot) {
         handOverValues();
+        if (writer.hasValues() && !Waits.left(host, valuesDue).isPositive()) {
+            // The outcome of an activity carries no values, and a series of short ones writes nothing else.
+            write(new JournalCommand.Unchanged());
+        }
         long statusDue = Waits.deadline(host, STATUS_DELAY);
         long lingerEnd = Waits.deadline(host, LINGER);
         while (true) {
@@ -422,6 +428,7 @@ final class LiveSteps extends ReplaySteps {
     /** Passes the published values on once the replay has ended, so that it never shows older ones again. */
     void handOverValues() {
         if (!published.isEmpty() && !replaying()) {
+            valuesDue = writer.hasValues() ? valuesDue : Waits.deadline(host, STATUS_DELAY);
             published.forEach(writer::publish);
             published.clear();
         }

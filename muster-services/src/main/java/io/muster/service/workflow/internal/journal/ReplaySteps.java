@@ -365,7 +365,23 @@ abstract class ReplaySteps implements Steps {
 
     @Override
     public final Result any(List<Integer> slots) {
-        return join(schedule(HistoryEntry.Kind.ANY, Payloads.nameOf(slots), Payloads.ofSlots(slots), null, true));
+        int slot = schedule(HistoryEntry.Kind.ANY, Payloads.nameOf(slots), Payloads.ofSlots(slots), null, true);
+        Result result = join(slot);
+        if (result.outcome() == HistoryEntry.Outcome.OK && shieldedAt < 0) {
+            int winner = Payloads.slots(result.value())[0];
+            Slot row = recorded(winner);
+            if (row != null && row.kind() == HistoryEntry.Kind.TIMER && row.phase() == Slot.Phase.OK) {
+                observations.timedOut(winner, slot);
+            }
+        }
+        return result;
+    }
+
+    /** Notes for a later retry that the code has cancelled a step. */
+    final void withdrew(int slot) {
+        if (shieldedAt < 0) {
+            observations.withdrew(slot, next);
+        }
     }
 
     @Override

@@ -201,6 +201,13 @@ abstract class RunEdit {
         tables.timers.cancel(at(slot));
     }
 
+    /** Shortens the journal to its last row. */
+    final void trimLength() {
+        while (length > 0 && slot(length - 1) == null) {
+            length--;
+        }
+    }
+
     final void scheduleDeadline() {
         long deadline = extras.given().deadline();
         if (deadline != 0) {

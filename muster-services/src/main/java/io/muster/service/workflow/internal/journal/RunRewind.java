@@ -6,10 +6,12 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,14 +62,7 @@ final class RunRewind extends RunEdit {
         }
         Extras.Compensations undone = extras.compensations();
         int cutAt = Math.min(chosen >= 0 ? chosen : point.calls(), undone == null ? length : undone.undoneFrom());
-        int actedUntil = Math.max(point.calls(), cutAt);
-        Set<Integer> actedOn = new HashSet<>();
-        point.seen().stream().filter(seen -> seen.calls() < actedUntil).forEach(seen -> actedOn.add(seen.slot()));
-        List<Integer> again = IntStream.range(0, length)
-                .filter(slot -> slot >= cutAt
-                        || (!actedOn.contains(slot) && (slot == point.failedSlot() || failed(slot(slot)))))
-                .boxed()
-                .toList();
+        List<Integer> again = stepsToRepeat(point, cutAt);
         SignalBuffer signals = new SignalBuffer(tables, key);
         for (int slot : again.reversed()) {
             Slot row = slot(slot);
@@ -78,11 +73,57 @@ final class RunRewind extends RunEdit {
                 signals.putBack(row.name(), row.value());
             }
         }
+        SortedMap<Integer, Slot> children = new TreeMap<>();
+        for (int slot : again) {
+            Slot row = slot(slot);
+            if (slot < cutAt && row != null && row.kind() == HistoryEntry.Kind.CHILD) {
+                children.put(slot, row);
+            }
+        }
         replace(again, run);
         origin = origin.withInput(Objects.requireNonNull(run.runInput()), origin.parent());
         firstInput = origin.generation() == 0 ? null : firstInput;
         begin();
+        children.forEach(this::recall);
         return true;
+    }
+
+    private List<Integer> stepsToRepeat(Extras.RetryPoint point, int cutAt) {
+        Map<Integer, Integer> seenAt = new HashMap<>();
+        point.seen().forEach(seen -> seenAt.put(seen.slot(), seen.calls()));
+        List<Integer> again = new ArrayList<>();
+        for (int slot = 0; slot < length; slot++) {
+            Slot row = slot(slot);
+            Integer seen = seenAt.get(slot);
+            boolean withdrawn = seen != null && withdrawn(row);
+            // A cancellation stands only if the replay repeats it, and a handled failure always does.
+            boolean actedOn = seen != null && seen < (withdrawn ? cutAt : Math.max(point.calls(), cutAt));
+            if (slot >= cutAt || (!actedOn && (slot == point.failedSlot() || withdrawn || failed(row)))) {
+                again.add(slot);
+            }
+        }
+        return again;
+    }
+
+    private static boolean withdrawn(@Nullable Slot row) {
+        return row != null
+                && row.phase() != Slot.Phase.OK
+                && (row.mark() == Slot.Mark.WITHDRAWN || row.mark() == Slot.Mark.CANCEL_SENT);
+    }
+
+    /**
+     * Asks how a child has ended, because it may have completed after its parent gave it up. The code continues when
+     * all such children have answered.
+     */
+    private void recall(int slot, Slot row) {
+        move(slot, row.marked(Slot.Mark.RECALLED), Slot.Phase.PENDING, Bytes.EMPTY, null);
+        RunKey child = childKey(slot, row);
+        Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), slot, row.round());
+        context.send(
+                context.locate(child.type(), child.key()),
+                new JournalCommand.FindChild(child, parent, row.inputHash(), false));
+        state = WorkflowState.WAITING;
+        stall = "the end of the children that it had before the retry";
     }
 
     /** Without a record of what the code has seen, only a failure of the last step certainly had no consequences. */
@@ -127,6 +168,10 @@ final class RunRewind extends RunEdit {
         origin = new Origin(
                 tables.serials.next(), runId, 0, spec, origin.inputHash(), now, now, context.token(), origin.parent());
         firstInput = null;
+        Extras.Given given = extras.given();
+        // The key of a signal belongs to the run that has received it.
+        extras = new Extras(
+                new Extras.Given(given.attributes(), given.context(), given.deadline(), ""), extras.round(), null, null);
         status = "";
         begin();
     }
@@ -152,9 +197,7 @@ final class RunRewind extends RunEdit {
                 replaced.add(new Attachments.ReplacedStep(slot, shown, run.stepKey(slot, row), slot >= run.ownSteps()));
             }
         }
-        while (length > 0 && slot(length - 1) == null) {
-            length--;
-        }
+        trimLength();
         int first = replaced.size();
         for (long size = 0; first > 0 && replaced.size() - first < REPLACED_MAX && size < REPLACED_BYTES_MAX; ) {
             size += replaced.get(--first).weight();

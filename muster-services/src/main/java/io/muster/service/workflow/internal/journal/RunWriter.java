@@ -54,7 +54,12 @@ final class RunWriter {
 
     /** Returns whether the status or a published value waits for an entry. */
     synchronized boolean statusChanged() {
-        return !status.equals(storedStatus) || (!unwritten.isEmpty() && leader.level() >= 2);
+        return !status.equals(storedStatus) || hasValues();
+    }
+
+    /** Returns whether a published value waits for an entry. */
+    synchronized boolean hasValues() {
+        return !unwritten.isEmpty() && leader.level() >= 2;
     }
 
     /** Only the run's own thread takes values, so that an older one never overtakes a newer one. */
@@ -95,8 +100,7 @@ final class RunWriter {
                 return leader.write(advance(text, progress, values, retryPoint));
             } catch (CommandRejectedException tooLarge) {
                 for (Map.Entry<String, Bytes> value : values.entrySet()) {
-                    SortedMap<String, Bytes> one = new TreeMap<>(Map.ofEntries(value));
-                    leader.write(advance(null, new JournalCommand.Unchanged(), one, null));
+                    sendAlone(value, progress);
                 }
             }
         }
@@ -104,6 +108,17 @@ final class RunWriter {
             return leader.write(advance(text, progress.withoutDetails(), Collections.emptySortedMap(), retryPoint));
         } catch (CommandRejectedException tooLarge) {
             return leader.write(advance(null, progress.shortened(), Collections.emptySortedMap(), null));
+        }
+    }
+
+    private void sendAlone(Map.Entry<String, Bytes> value, JournalCommand.Progress next) throws InterruptedException {
+        try {
+            leader.write(advance(null, new JournalCommand.Unchanged(), new TreeMap<>(Map.ofEntries(value)), null));
+        } catch (CommandRejectedException tooLarge) {
+            // A run that cannot be parked would be replayed without end. Its next replay publishes the value again.
+            if (!(next instanceof JournalCommand.Park)) {
+                throw tooLarge;
+            }
         }
     }
 

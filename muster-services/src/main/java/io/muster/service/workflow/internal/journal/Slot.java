@@ -53,7 +53,9 @@ record Slot(
         /** The child has been asked to cancel. */
         CANCEL_SENT,
         /** The compensations have given up this activity. */
-        ABANDONED
+        ABANDONED,
+        /** A retry has asked how this child has ended, and keeps it only if it has completed. */
+        RECALLED
     }
 
     enum Phase {

@@ -349,7 +349,9 @@ final class Transition extends RunEnding {
         if (row.kind() == HistoryEntry.Kind.ACTIVITY) {
             move(slot, row, Slot.Phase.DUE, Bytes.EMPTY, row.fault());
             await = await != null && await.slot() == slot ? null : await;
-            proceed();
+            if (!recallsChildren()) {
+                proceed();
+            }
         } else {
             fill(
                     slot,
@@ -364,8 +366,35 @@ final class Transition extends RunEnding {
         Slot row = slot(child.slot());
         if (row != null && !row.done() && (!atLevel2() || row.awaits(child.child()))) {
             Slot.Phase phase = child.fault() == null ? Slot.Phase.OK : Slot.Phase.FAILED;
-            fill(child.slot(), row, phase, child.result(), child.fault());
+            if (row.mark() == Slot.Mark.RECALLED) {
+                recalled(child, row);
+            } else {
+                fill(child.slot(), row, phase, child.result(), child.fault());
+            }
         }
+    }
+
+    /** Keeps the result of a child from before a retry, or frees its slot for a new child. */
+    private void recalled(JournalCommand.ChildEnded child, Slot row) {
+        if (child.fault() == null) {
+            move(child.slot(), row.marked(null), Slot.Phase.OK, child.result(), null);
+        } else {
+            remove(child.slot());
+            trimLength();
+        }
+        if (!recallsChildren()) {
+            stall = "";
+            proceed();
+        }
+    }
+
+    private boolean recallsChildren() {
+        return extras.round() > 0
+                && await == null
+                && state == WorkflowState.WAITING
+                && IntStream.range(0, length)
+                        .mapToObj(this::slot)
+                        .anyMatch(row -> row != null && row.mark() == Slot.Mark.RECALLED);
     }
 
     /** Reports to a parent that a recovery may have renumbered, and whose cancellation it may have lost. */

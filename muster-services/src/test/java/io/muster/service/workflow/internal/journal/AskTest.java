@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
+import io.muster.service.workflow.WorkflowState;
 import org.junit.jupiter.api.Test;
 
 /** Published values and requests. */
@@ -139,5 +140,28 @@ class AskTest extends JournalFixture {
         } finally {
             log.setFilter(null);
         }
+    }
+
+    @Test
+    void aValueIsPublishedWhileTheCodeMakesOnlyShortActivities() {
+        WorkflowHandle<String> run = start("import", (wf, work) -> {
+            wf.publish("stage", "importing");
+            for (int i = 0; i < 100; i++) {
+                work.slow("row", 30);
+            }
+            return "";
+        });
+        pass(SECOND);
+        assertEquals(Optional.of("importing"), run.published("stage", String.class));
+    }
+
+    @Test
+    void aPublishedValueThatFitsNoCommandDoesNotKeepAnExecutionFromParking() {
+        properties.put("muster.limits.command-size", "4KiB");
+        WorkflowHandle<String> run = start("order", (wf, work) -> {
+            wf.publish("report", "x".repeat(10_000));
+            throw new IllegalStateException("a defect");
+        });
+        reach(run, WorkflowState.PARKED);
     }
 }

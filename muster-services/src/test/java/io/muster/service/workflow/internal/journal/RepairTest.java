@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import io.muster.service.workflow.StartOptions;
 import org.junit.jupiter.api.Test;
 
 /** Retries, restarts and deletions by an operator. */
@@ -317,5 +318,17 @@ class RepairTest extends JournalFixture {
         assertTrue(workflows.verify(history).orElseThrow().difference().contains("slot 0 records activity 'Work.a'"));
         assertThrows(IllegalArgumentException.class, () -> workflows.verify(history.substring(0, 90)));
         assertEquals(2, effects.size());
+    }
+
+    @Test
+    void aRestartedExecutionTakesTheSignalOfItsStartAgain() throws Exception {
+        start("other", (wf, work) -> "");
+        scripts.put("cart", (wf, work) -> wf.receive("item", String.class));
+        WorkflowHandle<String> run =
+                workflows.signalWithStart(Scripted.class, "cart", "cart", "item", "pen", "k", StartOptions.DEFAULT);
+        run.join(LIMIT);
+        run.restart();
+        run.signal("item", "pen", "k");
+        assertEquals("pen", run.join(LIMIT));
     }
 }
