@@ -78,19 +78,19 @@ final class WorkflowRun implements DynamicWorkflow {
                 .run();
         return switch (Objects.requireNonNull(ending.get())) {
             case Ending.Closed end -> close(end, start, steps, cancellation.isCompleted());
-            case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox);
+            case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox, late.getAsBoolean());
             case Ending.Parked parked -> throw new Halt(Halt.PARKED, parked.reason());
         };
     }
 
-    /** Starts the timer of the deadline, unless an earlier run has had its cancellation. */
+    /** Starts the timer of the deadline, unless that has passed. A run that has seen it pass hands on no deadline. */
     private static BooleanSupplier deadline(Stored.Origin origin) {
         long left = origin.given().deadline() - Workflow.currentTimeMillis();
-        if (origin.given().deadline() == 0 || (left <= 0 && origin.generation() > 0)) {
-            return () -> false;
+        if (origin.given().deadline() == 0 || left <= 0) {
+            return () -> origin.given().deadline() != 0;
         }
         List<Promise<Void>> timer = new ArrayList<>();
-        Workflow.newDetachedCancellationScope(() -> timer.add(Workflow.newTimer(Duration.ofMillis(Math.max(1, left)))))
+        Workflow.newDetachedCancellationScope(() -> timer.add(Workflow.newTimer(Duration.ofMillis(left))))
                 .run();
         return timer.getFirst()::isCompleted;
     }
@@ -128,7 +128,8 @@ final class WorkflowRun implements DynamicWorkflow {
     }
 
     private static Object continueAsNew(
-            WorkflowType type, Stored.Origin origin, Bytes input, TemporalSteps steps, Mailbox mailbox) {
+            WorkflowType type, Stored.Origin origin, Bytes input, TemporalSteps steps, Mailbox mailbox, boolean late) {
+        Stored.Given given = origin.given();
         long started = origin.started() == 0 ? steps.run().started().toEpochMilli() : origin.started();
         var next = new Stored.Origin(
                 origin.runId(),
@@ -136,7 +137,7 @@ final class WorkflowRun implements DynamicWorkflow {
                 type.options().version(),
                 origin.inputHash(),
                 started,
-                origin.storedGiven());
+                new Stored.Given(given.attributes(), given.context(), late ? 0 : given.deadline(), given.firstSignalKey()).stored());
         Stored.Told told = steps.told();
         byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending(), told));
         Map<String, Object> memo = new TreeMap<>(Stored.memo(name(), next));

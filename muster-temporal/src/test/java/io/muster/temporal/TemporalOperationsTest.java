@@ -55,6 +55,18 @@ class TemporalOperationsTest {
         void unload();
     }
 
+    /** Continues as new without a wait until a time, and then sleeps. */
+    record Spinner() implements WorkflowCode<Long, String> {
+        @Override
+        public String run(Long until, WorkflowContext wf) {
+            if (wf.now().toEpochMilli() < until) {
+                return wf.continueAsNew(until);
+            }
+            wf.sleep(Duration.ofSeconds(5));
+            return "awake";
+        }
+    }
+
     record Shipment(Depot depot) implements WorkflowCode<Parcel, String> {
         @Override
         public String run(Parcel parcel, WorkflowContext wf) throws IOException {
@@ -162,6 +174,15 @@ class TemporalOperationsTest {
         List<WorkflowDetails.Step> steps = run.details().steps();
         assertTrue(steps.getLast().compensation());
         assertFalse(steps.getFirst().started().isBefore(end.started().plusMillis(900)));
+    }
+
+    @Test
+    void aDeadlineThatPassesBetweenTwoRunsCancels() throws Exception {
+        services.workflowRegistry().register(Spinner.class, WorkflowOptions.named("spinner"), Spinner::new);
+        StartOptions options = StartOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
+        WorkflowHandle<String> run =
+                workflows.start(Spinner.class, "spinner", System.currentTimeMillis() + 4000, options);
+        assertEquals(WorkflowState.CANCELLED, run.await(LIMIT).state());
     }
 
     @Test
