@@ -78,7 +78,8 @@ final class WorkflowRun implements DynamicWorkflow {
                 .run();
         return switch (Objects.requireNonNull(ending.get())) {
             case Ending.Closed end -> close(end, start, steps, cancellation.isCompleted());
-            case Ending.Continued next -> continueAsNew(type, start.origin(), next.input(), steps, mailbox, late.getAsBoolean());
+            case Ending.Continued next ->
+                continueAsNew(type, start.origin(), next.input(), steps, mailbox, late.getAsBoolean());
             case Ending.Parked parked -> throw new Halt(Halt.PARKED, parked.reason());
         };
     }
@@ -137,7 +138,12 @@ final class WorkflowRun implements DynamicWorkflow {
                 type.options().version(),
                 origin.inputHash(),
                 started,
-                new Stored.Given(given.attributes(), given.context(), late ? 0 : given.deadline(), given.firstSignalKey()).stored());
+                new Stored.Given(
+                                given.attributes(),
+                                given.context(),
+                                late ? 0 : given.deadline(),
+                                given.firstSignalKey())
+                        .stored());
         Stored.Told told = steps.told();
         byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending(), told));
         Map<String, Object> memo = new TreeMap<>(Stored.memo(name(), next));

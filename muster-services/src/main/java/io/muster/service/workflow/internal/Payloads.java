@@ -144,6 +144,14 @@ public final class Payloads {
         return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
     }
 
+    /** Returns the values of the sensitive fields in a value that {@code typed} has decoded. */
+    List<String> secrets(Object value, Bytes bytes) {
+        TypeCodec<Object> codec = signalCodecs.get(value.getClass());
+        return codec == null
+                ? List.of()
+                : codec.secrets(Signal.of(bytes).value().array());
+    }
+
     /** Decodes a value of {@link #typed(String, Object)}, and refuses one of another type. */
     <T> T checked(String what, Class<T> type, Bytes bytes) {
         if (mismatch(type, bytes) != null) {

@@ -21,7 +21,7 @@ final class Replay {
     Ending run(WorkflowCode<?, ?> code, Bytes input) {
         context.enter();
         try {
-            return end(code, input);
+            return end(code, input).masking(context.messages().secrets());
         } finally {
             context.leave();
         }

@@ -431,6 +431,10 @@ final class RunContext implements WorkflowContext {
         return next.code();
     }
 
+    RunMessages messages() {
+        return messages;
+    }
+
     StepFailures failures() {
         return failures;
     }

@@ -4,8 +4,11 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.Request;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** What the code of one replay tells its callers: published values, and the answers to requests. */
@@ -14,6 +17,7 @@ final class RunMessages {
     private final Steps steps;
     private final Consumer<Runnable> engine;
     private final Map<String, Integer> publishedSizes = new HashMap<>();
+    private final Set<String> secrets = new LinkedHashSet<>();
 
     /** Creates the messages of a replay; {@code engine} runs a call of the steps on behalf of the code. */
     RunMessages(Payloads payloads, Steps steps, Consumer<Runnable> engine) {
@@ -36,9 +40,15 @@ final class RunMessages {
         engine.accept(() -> steps.publish(name, encoded));
     }
 
+    /** Returns the sensitive values of the received signals, which an exception of the code may quote. */
+    List<String> secrets() {
+        return List.copyOf(secrets);
+    }
+
     /** Decodes a signal or a request. */
     <T> Request<T> received(String name, Class<T> type, Bytes bytes) {
         T value = payloads.typed("signal '" + name + "'", type, bytes);
+        secrets.addAll(payloads.secrets(value, bytes));
         String id = Payloads.Signal.of(bytes).request();
         return new Request<>() {
             @Override

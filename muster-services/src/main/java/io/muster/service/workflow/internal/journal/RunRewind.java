@@ -171,7 +171,10 @@ final class RunRewind extends RunEdit {
         Extras.Given given = extras.given();
         // The key of a signal belongs to the run that has received it.
         extras = new Extras(
-                new Extras.Given(given.attributes(), given.context(), given.deadline(), ""), extras.round(), null, null);
+                new Extras.Given(given.attributes(), given.context(), given.deadline(), ""),
+                extras.round(),
+                null,
+                null);
         status = "";
         begin();
     }

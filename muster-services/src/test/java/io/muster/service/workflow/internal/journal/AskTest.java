@@ -4,19 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Sensitive;
 import io.muster.ServiceException;
 import io.muster.service.workflow.Request;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
-import io.muster.service.workflow.WorkflowState;
 import org.junit.jupiter.api.Test;
 
 /** Published values and requests. */
@@ -163,5 +165,16 @@ class AskTest extends JournalFixture {
             throw new IllegalStateException("a defect");
         });
         reach(run, WorkflowState.PARKED);
+    }
+
+    record Login(@Sensitive String pin) {}
+
+    @Test
+    void aFailureThatQuotesASensitiveFieldOfASignalIsMasked() throws Exception {
+        WorkflowHandle<String> run = start("order", (wf, work) -> {
+            throw new WorkflowFailure("wrong " + wf.receive("login", Login.class));
+        });
+        run.signal("login", new Login("98765432"));
+        assertEquals("wrong Login[pin=***]", run.await(LIMIT).failure());
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
 import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowFailure;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import io.muster.service.workflow.StartOptions;
 import org.junit.jupiter.api.Test;
 
 /** Retries, restarts and deletions by an operator. */
