@@ -34,7 +34,7 @@ final class BulkActions {
         int children = 0;
         for (WorkflowInfo info : matched) {
             try {
-                if (action == WorkflowSearch.Action.RETRY && info.state().closed() && isChild(info)) {
+                if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
                     // The retry of its parent starts a new child, so both would do the work.
                     examples.add(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
                     children++;
@@ -60,10 +60,11 @@ final class BulkActions {
     }
 
     /** Both engines derive the run id of a child from its key. */
-    private static boolean isChild(WorkflowInfo info) {
-        return UUID.nameUUIDFromBytes(info.key().getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .equals(info.runId());
+    static boolean isFailedChild(WorkflowInfo info) {
+        return info.state() == WorkflowState.FAILED
+                && UUID.nameUUIDFromBytes(info.key().getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .equals(info.runId());
     }
 
     private static boolean applies(WorkflowSearch.Action action, WorkflowState state) {

@@ -303,13 +303,26 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public void retry() {
-            engine().retry(type, key, -1);
+            retryFrom(-1);
         }
 
         @Override
         public void retry(int slot) {
             if (slot < 0) {
                 throw new IllegalArgumentException("a retry from slot " + slot + ": use a slot of the history");
+            }
+            retryFrom(slot);
+        }
+
+        private void retryFrom(int slot) {
+            if (engine().find(type, key)
+                    .filter(found -> BulkActions.isFailedChild(found.info()))
+                    .isPresent()) {
+                throw Refusals.unfit(
+                        type,
+                        key,
+                        "is a failed child, whose work a retry of its parent repeats: retry its parent, or"
+                                + " restart it if the parent has handled the failure");
             }
             engine().retry(type, key, slot);
         }

@@ -175,7 +175,7 @@ record Execution(
 
     /** Returns the key of an activity or a child, given its row if it has one. */
     String stepKey(int slot, @Nullable Slot row) {
-        String key = origin.stepKey(slot, row == null ? extras().round() : row.round());
+        String key = origin.stepKey(slot, row == null ? extras().roundOf(slot) : row.round());
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
         // Activities without an outcome may have used the slots after a cut, and their keys must not be used again.
         return cut != null && slot > cut.slot() && !child ? key + "c" : key;

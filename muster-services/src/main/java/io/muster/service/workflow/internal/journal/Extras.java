@@ -11,16 +11,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param given what the start has asked for
  * @param round the number of retries and restarts that have replaced steps
+ * @param earlierRounds the round of each step that was in flight at a retry and is not replaced, by slot
  * @param compensations where the compensations are, or null before the first
  * @param retryPoint what the code had seen when it failed or was parked, or null
  */
 record Extras(
         Given given,
         int round,
+        SortedMap<Integer, Integer> earlierRounds,
         @Nullable Compensations compensations,
         @Nullable RetryPoint retryPoint) {
     /** Stands for the absence of extras, and is not stored. */
-    static final Extras NONE = new Extras(Given.NONE, 0, null, null);
+    static final Extras NONE = of(Given.NONE, 0);
 
     /**
      * The options of a start.
@@ -62,8 +64,17 @@ record Extras(
     /** A failed or cancelled step, and the number of steps that the code had made when it saw or cancelled it. */
     record Seen(int slot, int calls) {}
 
+    static Extras of(Given given, int round) {
+        return new Extras(given, round, Collections.emptySortedMap(), null, null);
+    }
+
+    /** Returns the round of a step that has no row yet. */
+    int roundOf(int slot) {
+        return earlierRounds.getOrDefault(slot, round);
+    }
+
     Extras with(@Nullable Compensations nextCompensations, @Nullable RetryPoint nextPoint) {
-        return new Extras(given, round, nextCompensations, nextPoint);
+        return new Extras(given, round, earlierRounds, nextCompensations, nextPoint);
     }
 
     /** Returns the form in a row. */
@@ -77,6 +88,6 @@ record Extras(
                 .mapToLong(entry ->
                         100L + entry.getKey().length() + entry.getValue().length())
                 .sum();
-        return 100 + characters + SearchIndex.weight(given.attributes());
+        return 100 + 80L * earlierRounds.size() + characters + SearchIndex.weight(given.attributes());
     }
 }

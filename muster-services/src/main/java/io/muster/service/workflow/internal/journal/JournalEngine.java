@@ -151,6 +151,10 @@ final class JournalEngine implements WorkflowEngine {
         if (signal != null || !launch.options().isDefault()) {
             client.requireLevel2(shard(key), signal != null ? "signalWithStart" : "a start with options");
         }
+        Launched signalled = signal == null ? null : signalExisting(key, signal);
+        if (signalled != null) {
+            return signalled;
+        }
         Host host = client.node().host();
         long deadline = Waits.deadline(host, client.options().timeout());
         while (true) {
@@ -164,13 +168,37 @@ final class JournalEngine implements WorkflowEngine {
                 return launched;
             } catch (ServiceException e) {
                 // The execution has closed since the start found it, so the rule for a closed one applies.
-                boolean gone =
-                        e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
-                if (!gone || !Waits.left(host, deadline).isPositive()) {
+                if (!isGone(e) || !Waits.left(host, deadline).isPositive()) {
                     throw e;
                 }
             }
         }
+    }
+
+    /**
+     * Offers a signal with a key to the present execution, before a start can replace it. A closed execution confirms
+     * a signal that it has taken earlier.
+     *
+     * @return null if no execution has the signal
+     */
+    private @Nullable Launched signalExisting(RunKey key, Message signal) {
+        Optional<Snapshot> present = signal.idempotencyKey().isEmpty() ? Optional.empty() : find(key.type(), key.key());
+        if (present.isEmpty()) {
+            return null;
+        }
+        try {
+            signal(key.type(), key.key(), signal.name(), signal.value(), signal.idempotencyKey());
+            return new Launched(present.get().info().runId(), false);
+        } catch (ServiceException e) {
+            if (isGone(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isGone(ServiceException e) {
+        return e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
     }
 
     private static JournalCommand.@Nullable Launch stored(Launch launch) {

@@ -214,7 +214,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         Extras.Given given = launch == null
                 ? Extras.Given.NONE
                 : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());
-        tables.executions.put(start.key(), Execution.started(origin, new Extras(given, 0, null, null)));
+        tables.executions.put(start.key(), Execution.started(origin, Extras.of(given, 0)));
         if (launch != null) {
             change(start.key(), context, run -> run.launch(launch));
         }

@@ -144,7 +144,7 @@ abstract class RunEdit {
         Slot old = slot(slot);
         Slot row = lacksRoom(old, given) ? withoutResult(given) : given;
         if (atLevel2() && row.trace() == null) {
-            row = row.traced(traceOf(old));
+            row = row.traced(traceOf(slot, old));
         }
         if (row.phase() == Slot.Phase.OK && tables.attachments.checkpoints.size() > 0) {
             tables.attachments.checkpoints.remove(at(slot));
@@ -161,9 +161,9 @@ abstract class RunEdit {
     }
 
     /** Returns the trace of a step, or a first one. A row of command level 1 is older than any retry. */
-    final StepTrace traceOf(@Nullable Slot old) {
+    final StepTrace traceOf(int slot, @Nullable Slot old) {
         if (old == null) {
-            return new StepTrace(now, null, extras.round(), null);
+            return new StepTrace(now, null, extras.roundOf(slot), null);
         }
         return old.trace() != null ? old.trace() : new StepTrace(old.time(), null, 0, null);
     }

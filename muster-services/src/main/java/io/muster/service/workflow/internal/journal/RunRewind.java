@@ -80,12 +80,24 @@ final class RunRewind extends RunEdit {
                 children.put(slot, row);
             }
         }
+        SortedMap<Integer, Integer> inFlight = inFlight(chosen >= 0 ? chosen : point.calls());
         replace(again, run);
         origin = origin.withInput(Objects.requireNonNull(run.runInput()), origin.parent());
         firstInput = origin.generation() == 0 ? null : firstInput;
-        begin();
+        begin(inFlight);
         children.forEach(this::recall);
         return true;
+    }
+
+    /** A parked execution's activity without a row may have had its effect, so it keeps its key. */
+    private SortedMap<Integer, Integer> inFlight(int before) {
+        SortedMap<Integer, Integer> rounds = new TreeMap<>();
+        for (int slot = 0; state == WorkflowState.PARKED && slot < before; slot++) {
+            if (slot(slot) == null) {
+                rounds.put(slot, extras.roundOf(slot));
+            }
+        }
+        return rounds;
     }
 
     private List<Integer> stepsToRepeat(Extras.RetryPoint point, int cutAt) {
@@ -170,13 +182,9 @@ final class RunRewind extends RunEdit {
         firstInput = null;
         Extras.Given given = extras.given();
         // The key of a signal belongs to the run that has received it.
-        extras = new Extras(
-                new Extras.Given(given.attributes(), given.context(), given.deadline(), ""),
-                extras.round(),
-                null,
-                null);
+        extras = Extras.of(new Extras.Given(given.attributes(), given.context(), given.deadline(), ""), extras.round());
         status = "";
-        begin();
+        begin(Collections.emptySortedMap());
     }
 
     /** Moves steps from the journal to the history of replaced ones. */
@@ -209,9 +217,14 @@ final class RunRewind extends RunEdit {
                 key, new Attachments.Annex(annex.published(), List.copyOf(replaced.subList(first, replaced.size()))));
     }
 
-    private void begin() {
+    private void begin(SortedMap<Integer, Integer> earlierRounds) {
         long deadline = extras.given().deadline();
-        extras = new Extras(extras.given().withDeadline(deadline > now ? deadline : 0), extras.round() + 1, null, null);
+        extras = new Extras(
+                extras.given().withDeadline(deadline > now ? deadline : 0),
+                extras.round() + 1,
+                earlierRounds,
+                null,
+                null);
         scheduleDeadline();
         cancel = Execution.Cancel.NONE;
         state = WorkflowState.RUNNING;

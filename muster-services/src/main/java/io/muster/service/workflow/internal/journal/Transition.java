@@ -128,7 +128,7 @@ final class Transition extends RunEnding {
                         attempt.arguments(),
                         0,
                         null,
-                        atLevel2() ? traceOf(old).after(old, attempt.timing(), now) : null));
+                        atLevel2() ? traceOf(attempt.slot(), old).after(old, attempt.timing(), now) : null));
         if (thrown != null) {
             failure = attemptAt(attempt.attempt(), attempt.name()) + thrown.text();
         } else if (atLevel2() && old != null && failure.startsWith(attemptAt(old.attempts(), old.name()))) {

@@ -1,12 +1,15 @@
 package io.muster.service.workflow.internal.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ServiceException;
 import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
@@ -129,6 +132,28 @@ class RetryOfParallelStepsTest extends JournalFixture {
     }
 
     @Test
+    void anActivityInFlightKeepsItsKeyWhenAParkedExecutionIsRetriedFromALaterStep() throws Exception {
+        Script order = (wf, work) -> {
+            Task<Void> charge = wf.start(() -> work.slow("charge", 3500));
+            work.a("check");
+            charge.join();
+            return "done";
+        };
+        start("order", order);
+        pass(SECOND);
+        scripts.put("order", (wf, work) -> {
+            throw new IllegalStateException("a faulty deployment");
+        });
+        WorkflowHandle<String> again = restartAll("order");
+        reach(again, WorkflowState.PARKED);
+        scripts.put("order", order);
+        again.retry(1);
+        assertEquals("done", again.join(LIMIT));
+        String firstKey = keys.get(effects.indexOf("check"));
+        assertEquals(firstKey.substring(0, firstKey.length() - 1) + "0", keys.get(effects.lastIndexOf("charge")));
+    }
+
+    @Test
     void aBulkRetryLeavesAFailedChildToItsParent() throws Exception {
         scripts.put("ship", (wf, work) -> {
             callPartner(work);
@@ -139,6 +164,11 @@ class RetryOfParallelStepsTest extends JournalFixture {
             wf.compensate(() -> work.b("refund"));
             return wf.child(Scripted.class, "ship").join();
         });
+        WorkflowInfo child = workflows.search(WorkflowSearch.ALL).executions().stream()
+                .filter(info -> !info.key().equals("order"))
+                .findFirst()
+                .orElseThrow();
+        assertThrows(ServiceException.class, workflows.execution(child.type(), child.key())::retry);
         WorkflowSearch.Progress progress =
                 workflows.applyToAll(WorkflowSearch.Action.RETRY, WorkflowSearch.ALL, false, each -> {});
         assertEquals("ship", run.join(LIMIT));

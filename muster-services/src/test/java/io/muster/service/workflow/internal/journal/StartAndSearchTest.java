@@ -120,6 +120,9 @@ class StartAndSearchTest extends JournalFixture {
         assertFalse(workflows
                 .signalWithStart(Scripted.class, "cart", "draining", "item", "x", "k1", replace)
                 .created());
+        assertFalse(workflows
+                .signalWithStart(Scripted.class, "cart", "draining", "item", "y", "k2", replace)
+                .created());
         assertEquals(
                 "MUSTER-0882",
                 assertThrows(
