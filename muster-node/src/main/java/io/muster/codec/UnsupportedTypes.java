@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class UnsupportedTypes {
     /** The end of the advice for a type that the application can keep. */
     static final String WAYS_OUT =
-            "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the table of types and examples";
+            "store it with @StoredAsJson or a ValueCodec; the manual's page types.md has the types and examples";
 
     private static final String TRANSIENT = "Keep it out of state (transient), arguments and results";
 
