@@ -9,6 +9,8 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.WorkflowEngine;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,26 @@ sealed interface JournalCommand {
             long delay,
             long timeLimit,
             StartOptions.IfClosed ifClosed,
-            JournalTables.@Nullable Signal signal) {}
+            JournalTables.@Nullable Signal signal) {
+        /** Returns the stored form of the options of a start, or null if it has none. */
+        static @Nullable Launch of(WorkflowEngine.Launch launch) {
+            StartOptions options = launch.options();
+            WorkflowEngine.Message signal = launch.signal();
+            if (options.isDefault() && signal == null && launch.context().isEmpty()) {
+                return null;
+            }
+            return new Launch(
+                    new Extras.Given(
+                            options.attributes(),
+                            launch.context(),
+                            options.deadline().map(Instant::toEpochMilli).orElse(0L),
+                            signal == null ? "" : signal.idempotencyKey()),
+                    options.delay().plusNanos(999_999).toMillis(),
+                    options.timeLimit().map(Duration::toMillis).orElse(0L),
+                    options.ifClosed(),
+                    signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()));
+        }
+    }
 
     /** Adds a signal whose sender waits for an answer, once for each id. */
     @Added(level = 2)

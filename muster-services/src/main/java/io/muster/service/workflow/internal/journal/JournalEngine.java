@@ -13,7 +13,6 @@ import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -32,7 +31,6 @@ import io.muster.service.workflow.internal.WorkflowType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -201,24 +199,6 @@ final class JournalEngine implements WorkflowEngine {
         return e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
     }
 
-    private static JournalCommand.@Nullable Launch stored(Launch launch) {
-        StartOptions options = launch.options();
-        Message signal = launch.signal();
-        if (options.isDefault() && signal == null && launch.context().isEmpty()) {
-            return null;
-        }
-        return new JournalCommand.Launch(
-                new Extras.Given(
-                        options.attributes(),
-                        launch.context(),
-                        options.deadline().map(Instant::toEpochMilli).orElse(0L),
-                        signal == null ? "" : signal.idempotencyKey()),
-                options.delay().plusNanos(999_999).toMillis(),
-                options.timeLimit().map(Duration::toMillis).orElse(0L),
-                options.ifClosed(),
-                signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()));
-    }
-
     private Launched startOnce(WorkflowType type, RunKey key, Bytes input, Launch launch) {
         ShardId shard = shard(key);
         sensitive.reportTo(shard);
@@ -233,8 +213,8 @@ final class JournalEngine implements WorkflowEngine {
         // The context must not fail a start, so it is left out while an older member would drop it.
         boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
         boolean absent = !level2 && read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
-        JournalCommand start =
-                new JournalCommand.Start(key, Origin.Spec.of(type, input), hash, null, level2 ? stored(launch) : null);
+        JournalCommand start = new JournalCommand.Start(
+                key, Origin.Spec.of(type, input), hash, null, level2 ? JournalCommand.Launch.of(launch) : null);
         JournalReply reply = call(key, shard, start, client.options());
         UUID runId = Objects.requireNonNull(reply.runId());
         telemetry.linkStart(key, runId, level2 ? launch.context().get(CallContexts.TRACE_PARENT) : null);
