@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,10 +126,21 @@ public final class MusterLifecycle {
                 node,
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));
         phase = ClusterStatus.Phase.RUNNING;
-        services.attach(node, container);
-        published.start(node.host());
+        // Only the first listener gets the events since the start, and the services listen too.
+        CompletableFuture<Boolean> attached = new CompletableFuture<>();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
-        node.listen(event -> deliver(event, container, application));
+        node.listen(event -> {
+            if (attached.join()) {
+                deliver(event, container, application);
+            }
+        });
+        try {
+            services.attach(node, container);
+            published.start(node.host());
+            attached.complete(true);
+        } finally {
+            attached.complete(false);
+        }
         LOG.log(
                 Level.INFO,
                 () -> "node " + node.id() + " started with "
