@@ -1,5 +1,6 @@
 package io.muster.testing.process.nemesis;
 
+import io.muster.testing.process.Await;
 import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
@@ -42,11 +43,18 @@ public record Absence(String node, int writes) implements Nemesis {
         Matcher fetched = FETCHED.matcher(victim.firstLine(SNAPSHOT).orElse(""));
         Scene.demand(fetched.find(), "node " + node + " did not fetch a snapshot: " + writes + " writes are too few");
         long covered = Long.parseLong(fetched.group(1));
-        long applied = Long.parseLong(victim.status().field("appliedIndex"));
+        // A status that meets a running batch repeats the index of the previous status.
+        Await.until(
+                "node " + node + " has applied entries after " + covered, PATIENCE, () -> applied(victim) > covered);
+        long applied = applied(victim);
         Scene.demand(
                 held < covered && covered < applied,
                 "the snapshot at " + covered + " is not between " + held + " and " + applied);
         return new Strike.Happened(node + " restarted with entry " + held + ", fetched a snapshot at " + covered
                 + " and the log up to " + applied + ", ready " + millis + " ms after its start");
+    }
+
+    private static long applied(NodeProcess node) {
+        return Long.parseLong(node.status().field("appliedIndex"));
     }
 }
