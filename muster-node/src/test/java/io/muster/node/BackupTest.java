@@ -290,13 +290,23 @@ final class BackupTest {
         restore("new1", backup);
         restore("new2", backup);
         start(member("new", 3));
-        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> start(member("new", 2)));
-        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> start(member("new", 1)));
+        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> startUntilAnswered(2));
+        assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> startUntilAnswered(1));
 
         stop();
         assertEquals(2, transfer(start(member("new", 1)), "default", 2));
         MusterNode empty = start(member("new", 3));
         awaitReason(empty, "MUSTER-0323");
+    }
+
+    /** On a busy machine a peer may answer too late for a refusal. The node must then wait, and not restore. */
+    private void startUntilAnswered(int number) {
+        for (int attempt = 0; attempt < 10; attempt++) {
+            try (MusterNode waiting = member("new", number).start()) {
+                assertFalse(waiting.glance("default").ready());
+                assertTrue(Files.exists(directory.resolve("new" + number + "/restore.backup")));
+            }
+        }
     }
 
     private static void awaitReason(MusterNode node, String text) {

@@ -47,7 +47,11 @@ class ManyGroupsTest extends WithCluster {
 
     @Test
     void aThousandGroupsShareOneLogAndOutliveANode() throws Exception {
-        cluster = Cluster.of(directory, 3).moreGroups(GROUPS);
+        // The timing of production: on a busy machine, 3,000 replicas in one JVM miss that of the testing preset.
+        cluster = Cluster.of(directory, 3)
+                .moreGroups(GROUPS)
+                .with("muster.election-timeout", "3s")
+                .with("muster.heartbeat-interval", "300ms");
         cluster.startFirst(3);
         for (String group : GROUPS) {
             Await.until(group, () -> cluster.get(0).node().status(group).ready());
