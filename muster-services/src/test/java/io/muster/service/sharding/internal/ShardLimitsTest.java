@@ -191,7 +191,13 @@ class ShardLimitsTest {
     void everyRequestIsRefusedOrEnds(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int commandSize = COMMAND_SIZES.get((int) (seed - 1) % COMMAND_SIZES.size());
-        Map<String, String> keys = Map.of("muster.shards", "2", "muster.limits.command-size", "" + commandSize);
+        Map<String, String> keys = Map.of(
+                "muster.shards",
+                "2",
+                "muster.limits.command-size",
+                "" + commandSize,
+                "muster.log.segment-size",
+                "" + Math.max(2 << 20, 5 * commandSize));
         try (ServiceCluster cluster =
                 new ServiceCluster(seed, keys, this::deploy, Service.ENTITIES, Service.WORKFLOWS)) {
             cluster.sim().runFor(Duration.ofSeconds(5));
