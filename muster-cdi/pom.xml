@@ -18,7 +18,8 @@
     <module.name>io.muster.cdi</module.name>
     <test.jvms>3</test.jvms>
     <!-- Containers come and go, and nothing runs long enough for the optimising compiler to pay. -->
-    <test.jvm.args>-Xmx1g -XX:TieredStopAtLevel=1 -Djava.awt.headless=true</test.jvm.args>
+    <!-- A mutant that removes a bound lets three simulated nodes hold far more than the product would. -->
+    <test.jvm.args>-Xmx3g -XX:TieredStopAtLevel=1 -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes nobody needs at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>
