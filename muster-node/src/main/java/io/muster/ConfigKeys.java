@@ -492,9 +492,7 @@ public final class ConfigKeys {
      * @return true for keys in the catalog and keys of bean methods
      */
     public static boolean known(String name) {
-        return ALL.stream().anyMatch(key -> key.name().equals(name))
-                || beanKey(name)
-                || ShardKeys.ofGroup(name) != null;
+        return ALL.stream().anyMatch(key -> key.name().equals(name)) || beanKey(name) || ShardKeys.named(name) != null;
     }
 
     /**

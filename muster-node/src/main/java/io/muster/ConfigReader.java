@@ -336,9 +336,9 @@ final class ConfigReader {
             if (value != null) {
                 beans.put(name, value);
             }
-            ConfigKeys.Key ofShardGroup = ShardKeys.ofGroup(name);
-            if (ofShardGroup != null && values.set(ofShardGroup) != null) {
-                beans.put(name, canonical(ofShardGroup));
+            ConfigKeys.Key named = ShardKeys.named(name);
+            if (named != null && values.set(named) != null) {
+                beans.put(name, canonical(named));
             }
         }
         if (values.choice(MembershipKeys.DIVERGENCE).equals("report")) {

@@ -85,12 +85,27 @@ final class ShardKeys {
     private static final Pattern GROUP_KEY =
             Pattern.compile("muster\\.shard-group\\.(?!default\\.)[a-z][a-z0-9-]{0,39}\\.(shards|label)");
 
+    /** An environment variable has no hyphen, so {@code key.rate} stands for {@code key-rate}. */
+    private static final Pattern QUEUE_KEY =
+            Pattern.compile("muster\\.queue\\.[A-Za-z][A-Za-z0-9_-]{0,39}\\.((key[-.])?(concurrency|rate)|capacity)");
+
     private ShardKeys() {}
 
-    /** Returns the key of a named shard group, such as {@code muster.shard-group.gpu.label}, or null. */
-    static ConfigKeys.@Nullable Key ofGroup(String name) {
-        if (!GROUP_KEY.matcher(name).matches()) {
+    /** Returns the key of a named shard group or queue, such as {@code muster.shard-group.gpu.label}, or null. */
+    static ConfigKeys.@Nullable Key named(String name) {
+        boolean queue = QUEUE_KEY.matcher(name).matches();
+        if (!queue && !GROUP_KEY.matcher(name).matches()) {
             return null;
+        }
+        if (queue && !name.endsWith("rate")) {
+            return new ConfigKeys.Key(
+                    name,
+                    ConfigKeys.Type.INTEGER,
+                    1,
+                    1_000_000_000,
+                    List.of(),
+                    ConfigKeys.Default.computed("none"),
+                    "");
         }
         return name.endsWith(".shards")
                 ? new ConfigKeys.Key(

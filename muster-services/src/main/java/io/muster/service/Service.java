@@ -8,7 +8,7 @@ public enum Service {
     LOCKS,
     /** Entities, which run on shards. */
     ENTITIES,
-    /** Durable workflows, in the shards. */
+    /** Durable workflows, jobs, queues and stored schedules, in the shards. */
     WORKFLOWS,
     /** Durable and transient topics. They also run {@link #LOCKS}, which elects the active consumers. */
     TOPICS

@@ -17,8 +17,12 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Stalls;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
+import io.muster.service.job.Jobs;
+import io.muster.service.job.StoredSchedules;
 import io.muster.service.lock.Locks;
+import io.muster.service.queue.Queues;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.internal.TaskModule;
@@ -75,6 +79,7 @@ public final class Services implements AutoCloseable {
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final Stalls stalls = new Stalls();
     private final CallContexts contexts = new CallContexts();
+    private final Database database = new Database();
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
@@ -103,7 +108,7 @@ public final class Services implements AutoCloseable {
                 new TopicModule(
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
             case ENTITIES -> new EntityModule(shardModule(), sql, contexts);
-            case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts);
+            case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts, stalls);
         };
     }
 
@@ -112,7 +117,7 @@ public final class Services implements AutoCloseable {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
             parts.add(Inboxes.PART);
-            parts.add(closedWorkflows.part());
+            parts.addAll(WorkflowModule.parts(closedWorkflows));
             shards = new ShardModule(config, parts, stalls);
         }
         return shards;
@@ -249,6 +254,21 @@ public final class Services implements AutoCloseable {
         return module(Service.WORKFLOWS, WorkflowModule.class).workflows();
     }
 
+    /** {@return the background jobs; needs {@link Service#WORKFLOWS}} */
+    public Jobs jobs() {
+        return module(Service.WORKFLOWS, WorkflowModule.class).jobs();
+    }
+
+    /** {@return the queues; needs {@link Service#WORKFLOWS}} */
+    public Queues queues() {
+        return module(Service.WORKFLOWS, WorkflowModule.class).queues();
+    }
+
+    /** {@return the stored schedules; needs {@link Service#WORKFLOWS}} */
+    public StoredSchedules storedSchedules() {
+        return module(Service.WORKFLOWS, WorkflowModule.class).schedules();
+    }
+
     /** {@return where to register the code of workflows; needs {@link Service#WORKFLOWS}} */
     public WorkflowRegistry workflowRegistry() {
         return module(Service.WORKFLOWS, WorkflowModule.class).catalog();
@@ -294,7 +314,8 @@ public final class Services implements AutoCloseable {
      * @param database a pool of PostgreSQL connections that take no part in JTA transactions
      */
     public void useDataSource(DataSource database) {
-        sql.use(Objects.requireNonNull(database, "database"));
+        this.database.use(Objects.requireNonNull(database, "database"));
+        sql.use(database);
     }
 
     /**

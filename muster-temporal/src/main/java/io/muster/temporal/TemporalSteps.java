@@ -12,6 +12,7 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
@@ -172,6 +173,7 @@ final class TemporalSteps implements Steps {
 
     @Override
     public int activity(ActivityType activity, Bytes arguments) {
+        Refusals.refuseQueue(activity.options().queue());
         return claim(Kind.ACTIVITY, activity.name(), step -> {
             step.activity = activity;
             step.arguments = arguments;
@@ -187,6 +189,7 @@ final class TemporalSteps implements Steps {
 
     @Override
     public int child(WorkflowType child, Bytes input) {
+        Refusals.refuseQueue(child.options().queue());
         return claim(Kind.CHILD, child.name(), step -> {
             step.arguments = input;
             step.printer = child::print;

@@ -1,11 +1,14 @@
 package io.muster.service.internal;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the names that users give to locks, schedules and other objects, and prepares text for messages. */
 public final class Names {
     /** The longest name, in characters. */
     public static final int LENGTH_MAX = 255;
+
+    private static final Pattern QUEUE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
 
     private Names() {}
 
@@ -17,6 +20,15 @@ public final class Names {
                 || !name.codePoints().allMatch(Names::printable)) {
             throw new IllegalArgumentException("'" + shown(String.valueOf(name), 40) + "' is not a name for a " + what
                     + ": use 1 to " + LENGTH_MAX + " characters, not only spaces, and no control characters");
+        }
+        return name;
+    }
+
+    /** Returns a valid name of a queue, which is part of configuration keys and of metrics, or throws. */
+    public static String checkQueue(String name) {
+        if (!QUEUE.matcher(name).matches()) {
+            throw new IllegalArgumentException("'" + shown(name, 50)
+                    + "' is not a name for a queue: use a letter and at most 39 further letters, digits, - and _");
         }
         return name;
     }

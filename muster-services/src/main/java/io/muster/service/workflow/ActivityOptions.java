@@ -1,5 +1,6 @@
 package io.muster.service.workflow;
 
+import io.muster.service.internal.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,10 @@ import java.util.Objects;
  * @param timeout the time after which an attempt is interrupted and fails
  * @param sql whether its SQL commits together with its outcome
  * @param limits further bounds on the retries
+ * @param queue the queue in which each attempt holds a slot, or the empty string
  */
 public record ActivityOptions(
-        int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql, Limits limits) {
+        int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql, Limits limits, String queue) {
     /** No retries, an exponential back-off from 1 second, a timeout of 5 minutes, and no SQL. */
     public static final ActivityOptions DEFAULT =
             new ActivityOptions(0, Backoff.EXPONENTIAL, Duration.ofSeconds(1), Duration.ofMinutes(5), false);
@@ -55,7 +57,7 @@ public record ActivityOptions(
     }
 
     /**
-     * Creates options with the default {@link Limits}.
+     * Creates options with the default {@link Limits}, and without a queue.
      *
      * @param retries the further attempts after a failed one
      * @param backoff how the delay grows
@@ -64,7 +66,7 @@ public record ActivityOptions(
      * @param sql whether its SQL commits together with its outcome
      */
     public ActivityOptions(int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql) {
-        this(retries, backoff, delay, timeout, sql, Limits.DEFAULT);
+        this(retries, backoff, delay, timeout, sql, Limits.DEFAULT, "");
     }
 
     /**
@@ -75,6 +77,9 @@ public record ActivityOptions(
     public ActivityOptions {
         Objects.requireNonNull(backoff, "backoff");
         Objects.requireNonNull(limits, "limits");
+        if (!queue.isEmpty()) {
+            Names.checkQueue(queue);
+        }
         Duration longest = Duration.ofDays(24);
         if (retries < 0) {
             throw new IllegalArgumentException("retries is " + retries + ": use 0 or more");
@@ -93,7 +98,7 @@ public record ActivityOptions(
      * @param value the further attempts after a failed one
      */
     public ActivityOptions withRetries(int value) {
-        return new ActivityOptions(value, backoff, delay, timeout, sql, limits);
+        return new ActivityOptions(value, backoff, delay, timeout, sql, limits, queue);
     }
 
     /**
@@ -103,7 +108,7 @@ public record ActivityOptions(
      * @param first the delay before the first retry
      */
     public ActivityOptions withBackoff(Backoff growth, Duration first) {
-        return new ActivityOptions(retries, growth, first, timeout, sql, limits);
+        return new ActivityOptions(retries, growth, first, timeout, sql, limits, queue);
     }
 
     /**
@@ -112,7 +117,7 @@ public record ActivityOptions(
      * @param value the limit of one attempt
      */
     public ActivityOptions withTimeout(Duration value) {
-        return new ActivityOptions(retries, backoff, delay, value, sql, limits);
+        return new ActivityOptions(retries, backoff, delay, value, sql, limits, queue);
     }
 
     /**
@@ -121,7 +126,7 @@ public record ActivityOptions(
      * @param value whether the activity uses {@link ActivityContext#connection}
      */
     public ActivityOptions withSql(boolean value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, value, limits);
+        return new ActivityOptions(retries, backoff, delay, timeout, value, limits, queue);
     }
 
     /**
@@ -162,7 +167,16 @@ public record ActivityOptions(
         return with(new Limits(limits.maxDelay(), limits.jitter(), limits.noRetryOn(), value));
     }
 
+    /**
+     * {@return a copy with another queue}
+     *
+     * @param value the queue in which each attempt holds a slot, or the empty string
+     */
+    public ActivityOptions withQueue(String value) {
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, limits, value);
+    }
+
     private ActivityOptions with(Limits value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, sql, value);
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, value, queue);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow;
 
+import io.muster.service.internal.Names;
 import java.time.Duration;
 
 /**
@@ -8,14 +9,29 @@ import java.time.Duration;
  * @param name its name, which is stored: 1 to 100 letters, digits and {@code . _ - : $}
  * @param version the version of new executions, from 1
  * @param retention how long a closed execution is kept
+ * @param queue the queue in which each execution holds a slot, or the empty string
  */
-public record WorkflowOptions(String name, int version, Duration retention) {
+public record WorkflowOptions(String name, int version, Duration retention, String queue) {
     /**
-     * Checks the version and the retention.
+     * Creates options without a queue.
+     *
+     * @param name the name of the workflow
+     * @param version the version of new executions
+     * @param retention how long a closed execution is kept
+     */
+    public WorkflowOptions(String name, int version, Duration retention) {
+        this(name, version, retention, "");
+    }
+
+    /**
+     * Checks the version, the retention and the name of the queue.
      *
      * @throws IllegalArgumentException if one is out of range
      */
     public WorkflowOptions {
+        if (!queue.isEmpty()) {
+            Names.checkQueue(queue);
+        }
         if (version < 1) {
             throw new IllegalArgumentException("version is " + version + ": use 1 or more");
         }
@@ -39,7 +55,7 @@ public record WorkflowOptions(String name, int version, Duration retention) {
      * @param value the version of new executions
      */
     public WorkflowOptions withVersion(int value) {
-        return new WorkflowOptions(name, value, retention);
+        return new WorkflowOptions(name, value, retention, queue);
     }
 
     /**
@@ -48,6 +64,15 @@ public record WorkflowOptions(String name, int version, Duration retention) {
      * @param value how long a closed execution is kept
      */
     public WorkflowOptions withRetention(Duration value) {
-        return new WorkflowOptions(name, version, value);
+        return new WorkflowOptions(name, version, value, queue);
+    }
+
+    /**
+     * {@return a copy with another queue}
+     *
+     * @param value the queue in which each execution holds a slot, or the empty string
+     */
+    public WorkflowOptions withQueue(String value) {
+        return new WorkflowOptions(name, version, retention, value);
     }
 }

@@ -10,6 +10,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,24 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         shards.verify(shard.group(), options.timeout());
         return part.reply(
                 shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options));
+    }
+
+    /** Writes a command without a token, and does not wait. Callbacks of the future must not block. */
+    public CompletableFuture<R> submit(ShardId shard, C command, WriteOptions options) {
+        shards.verify(shard.group(), options.timeout());
+        return shards.submit(shard, new ShardCommand.Run(part.name(), 0, part.encode(command)), options)
+                .thenApply(part::reply);
+    }
+
+    /** Returns the size of a command, without the few dozen bytes that the shard adds. */
+    public int size(C command) {
+        return part.encode(command).size();
+    }
+
+    /** Runs a query on this node's replica, without any check or wait; empty without a replica. For metrics. */
+    public <A, T> Optional<T> peek(ShardId shard, ShardQuery<A, T> query, A argument) {
+        return shards.<Optional<T>>peek(
+                shard, state -> Optional.ofNullable(query.with(argument).apply(state)), Optional.empty());
     }
 
     /** Answers a query for the nodes that hold no replica of a shard. Call it at the start, on every node. */

@@ -40,6 +40,9 @@ public interface PartContext<C> {
      */
     void send(ShardId target, C command);
 
+    /** Like the other {@code send}, to another part. */
+    <D> void send(ShardPart<?, D, ?> part, ShardId target, D command);
+
     /** Passes an immutable notice to the part's {@link PartWorker}, if this node leads the shard. */
     void wakeWorker(Object notice);
 

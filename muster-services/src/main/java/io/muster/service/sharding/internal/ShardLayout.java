@@ -51,7 +51,8 @@ public final class ShardLayout {
         return counts.keySet().stream().flatMap(group -> of(group).stream()).toList();
     }
 
-    List<ShardId> of(String group) {
+    /** Returns the shards of a group, in order. */
+    public List<ShardId> of(String group) {
         return IntStream.range(0, count(group))
                 .mapToObj(number -> new ShardId(group, number))
                 .toList();

@@ -314,7 +314,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         @Override
         public void send(ShardId target, C command) {
-            Outbox.Letter letter = new Outbox.Letter(part.name(), part.encode(command));
+            send(part, target, command);
+        }
+
+        @Override
+        public <D> void send(ShardPart<?, D, ?> receiver, ShardId target, D command) {
+            Outbox.Letter letter = new Outbox.Letter(receiver.name(), receiver.encode(command));
             if (target.equals(id)) {
                 toSelf.add(letter);
             } else {

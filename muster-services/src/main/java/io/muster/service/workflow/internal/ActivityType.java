@@ -50,7 +50,14 @@ public final class ActivityType {
         Object call(@Nullable Object[] arguments) throws Exception;
     }
 
-    ActivityType(String name, ActivityOptions options, Class<?> bean, Method method, Payloads payloads, Body body) {
+    ActivityType(
+            String name,
+            ActivityOptions options,
+            Class<?> bean,
+            Method method,
+            Payloads payloads,
+            Body body,
+            boolean job) {
         TypeVariables variables = new TypeVariables(bean);
         Type resultType = variables.resolve(method.getGenericReturnType());
         Class<?> returned = TypeVariables.erasure(resultType);
@@ -66,7 +73,7 @@ public final class ActivityType {
                 returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
         this.body = body;
         this.exceptions = new ActivityExceptions(payloads, bean, method);
-        this.checksArguments = !method.isAnnotationPresent(UncheckedArguments.class);
+        this.checksArguments = !job && !method.isAnnotationPresent(UncheckedArguments.class);
     }
 
     /** Returns the stored name. */

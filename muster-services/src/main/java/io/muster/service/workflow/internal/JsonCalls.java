@@ -93,7 +93,7 @@ public final class JsonCalls {
         }
         var code = (Class<? extends WorkflowCode<@Nullable Object, @Nullable Object>>) workflow.codeClass();
         return message == null
-                ? client.start(code, key, value, options)
+                ? client.<@Nullable Object>start(workflow, key, value, options)
                 : client.signalWithStart(
                         code, key, value, message.name(), value(workflow, message), message.idempotencyKey(), options);
     }

@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import java.lang.invoke.MethodType;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,10 @@ final class KnownSignals {
 
     /** Returns the classes by name. The first call reads the class files. */
     SortedMap<String, List<Class<?>>> all() {
+        if (workflow.isInterface()) {
+            // A job receives no signals.
+            return Collections.emptySortedMap();
+        }
         Set<Signal> scanned = inCode;
         if (scanned == null) {
             Set<Signal> found = new LinkedHashSet<>();

@@ -54,6 +54,13 @@ public final class Refusals {
                 feature + " is not available for executions on Temporal: use muster.workflow.engine=muster");
     }
 
+    /** Throws the exception of an engine without queues, unless the name of the queue is empty. */
+    public static void refuseQueue(String queue) {
+        if (!queue.isEmpty()) {
+            throw unsupported("the queue '" + queue + "'");
+        }
+    }
+
     /** Returns the exception for a heartbeat of an attempt that no longer counts. */
     public static ServiceException givenUp() {
         return new ServiceException(

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -34,9 +35,28 @@ final class RoutedEngine implements WorkflowEngine {
 
     @Override
     public Launched start(WorkflowType type, String key, Bytes input, Launch launch) {
-        boolean outside = builtIn.find(type.name(), key).isEmpty()
+        boolean outside = !type.job()
+                && builtIn.find(type.name(), key).isEmpty()
                 && (startsOutside || external.find(type.name(), key).isPresent());
-        return (outside ? external : builtIn).start(type, key, input, launch);
+        return outside
+                ? external.start(type, key, input, forExternal(type, launch))
+                : builtIn.start(type, key, input, launch);
+    }
+
+    private static Launch forExternal(WorkflowType type, Launch launch) {
+        StartOptions options = launch.options();
+        if (!options.queue().isEmpty() || !type.options().queue().isEmpty()) {
+            throw Refusals.unsupported("a queue");
+        }
+        StartOptions delayed = options.startAt()
+                .map(time -> options.withDelay(Duration.between(type.now(), time)))
+                .orElse(options);
+        return new Launch(delayed, launch.context(), launch.signal(), launch.order(), launch.idempotencyKey());
+    }
+
+    @Override
+    public List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+        return builtIn.startAll(keys, starts);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.TypeVariables;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -16,6 +17,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +119,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return !complete && !byClass.containsKey(type);
     }
 
-    WorkflowType require(Class<?> type) {
+    /** Returns the workflow of a class, or throws {@link io.muster.ServiceException}. */
+    public WorkflowType require(Class<?> type) {
         WorkflowType found = byClass.get(type);
         if (found == null) {
             throw Refusals.misuse(type.getName() + " is not a workflow on this node: annotate it with @Workflow, or"
@@ -141,8 +144,37 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     public synchronized ActivityType add(
             String name, ActivityOptions options, Class<?> bean, Method method, ActivityType.Body body) {
         checkName("activity", name, activities.keySet());
-        ActivityType added = new ActivityType(name, options, bean, method, payloads, body);
+        ActivityType added = new ActivityType(name, options, bean, method, payloads, body, false);
         activities.put(name, added);
+        return added;
+    }
+
+    /**
+     * Adds a method as a job: a workflow whose only step is that method. It throws {@link IllegalArgumentException}
+     * with the remedy.
+     */
+    public synchronized WorkflowType addJob(
+            WorkflowOptions options, ActivityOptions attempts, Class<?> bean, Method method, ActivityType.Body body) {
+        String name = options.name();
+        checkName("job", name, workflows.keySet());
+        checkName("job", name, activities.keySet());
+        Type[] parameters = new TypeVariables(bean).resolve(method.getGenericParameterTypes());
+        if (parameters.length > 1) {
+            throw new IllegalArgumentException("has " + parameters.length + " parameters. Put them into one record");
+        }
+        ActivityType activity = new ActivityType(name, attempts, bean, method, payloads, body, true);
+        WorkflowCode<@Nullable Object, @Nullable Void> code = (argument, wf) -> {
+            var unused = activity.call(parameters.length == 0 ? new Object[0] : new @Nullable Object[] {argument});
+            return null;
+        };
+        WorkflowType added = new WorkflowType(
+                this,
+                WorkflowCode.class,
+                options,
+                replay -> replay.apply(code),
+                parameters.length == 0 ? Void.class : parameters[0]);
+        activities.put(name, activity);
+        workflows.put(name, added);
         return added;
     }
 
@@ -199,7 +231,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] values) throws Exception {
+    /** Calls a method of the application, and throws what it throws. */
+    public static @Nullable Object invoke(Method method, Object target, @Nullable Object[] values) throws Exception {
         try {
             method.trySetAccessible();
             return method.invoke(target, values);

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal;
 
 import io.muster.CallInterruptedException;
 import io.muster.Host;
-import io.muster.ServiceException;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
@@ -41,11 +40,13 @@ import org.jspecify.annotations.Nullable;
 public final class WorkflowClient implements Workflows {
     private final WorkflowCatalog catalog;
     private final WorkflowEngine engine;
+    private final Starts starts;
 
     /** Creates the client of a node. */
     public WorkflowClient(WorkflowCatalog catalog, WorkflowEngine engine) {
         this.catalog = catalog;
         this.engine = engine;
+        this.starts = new Starts(catalog, engine);
     }
 
     private WorkflowEngine engine() {
@@ -62,29 +63,23 @@ public final class WorkflowClient implements Workflows {
     @Override
     public <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
             Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
-        WorkflowType workflow = catalog.require(type);
-        WorkflowEngine target = engine();
-        Names.check("workflow execution", key);
-        Bytes encoded = workflow.encodeInput(input);
-        try {
-            return new Handle<>(workflow, key, target.start(workflow, key, encoded, launch(options, null)));
-        } catch (ServiceException refused) {
-            if (refused.reason() != ServiceException.Reason.CONFLICT) {
-                throw refused;
-            }
-            // Engines compare bytes, and those of an equal input change when its class gains a field.
-            return target.started(workflow.name(), key)
-                    .filter(first -> workflow.sameInput(first.input(), encoded))
-                    .map(first -> new Handle<O>(workflow, key, new WorkflowEngine.Launched(first.runId(), false)))
-                    .orElseThrow(() -> refused);
-        }
+        return start(catalog.require(type), key, input, options);
     }
 
-    private WorkflowEngine.Launch launch(StartOptions options, WorkflowEngine.@Nullable Message signal) {
-        return new WorkflowEngine.Launch(
-                Objects.requireNonNull(options, "options"),
-                catalog.contexts().capture(catalog.monitor().tracer()),
-                signal);
+    /** Starts a workflow or a job. The caller must know that the values have its types. */
+    public <O extends @Nullable Object> WorkflowHandle<O> start(
+            WorkflowType type, String key, @Nullable Object input, StartOptions options) {
+        return new Handle<>(type, key, starts.start(type, key, input, options));
+    }
+
+    /** Returns the handle of a workflow or a job, without checking that the execution exists. */
+    public <O extends @Nullable Object> WorkflowHandle<O> handle(WorkflowType type, String key) {
+        return new Handle<>(type, key, null);
+    }
+
+    /** Returns the starts that need no handle. */
+    public Starts starts() {
+        return starts;
     }
 
     @Override
@@ -102,7 +97,7 @@ public final class WorkflowClient implements Workflows {
         Bytes encoded = encodeSignal(signal, value, idempotencyKey);
         var first = new WorkflowEngine.Message(signal, encoded, Objects.requireNonNullElse(idempotencyKey, ""));
         return new Handle<>(
-                workflow, key, target.start(workflow, key, workflow.encodeInput(input), launch(options, first)));
+                workflow, key, target.start(workflow, key, workflow.encodeInput(input), starts.launch(options, first)));
     }
 
     private Bytes encodeSignal(String name, Object value, @Nullable String idempotencyKey) {

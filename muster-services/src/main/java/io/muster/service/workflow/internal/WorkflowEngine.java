@@ -53,11 +53,15 @@ public interface WorkflowEngine {
      * @param options the caller's options
      * @param context the values of the context carriers
      * @param signal a signal that a new execution has from its beginning, or null
+     * @param order its position among the waiting work of a queue, as a time in microseconds
+     * @param idempotencyKey makes a repetition return the first outcome whatever has happened since, or null
      */
     record Launch(
             StartOptions options,
             SortedMap<String, String> context,
-            @Nullable Message signal) {}
+            @Nullable Message signal,
+            long order,
+            @Nullable String idempotencyKey) {}
 
     /**
      * A request, or the signal of a {@code signalWithStart}.
@@ -97,6 +101,23 @@ public interface WorkflowEngine {
      * gets that signal instead.
      */
     Launched start(WorkflowType type, String key, Bytes input, Launch launch);
+
+    /**
+     * Starts many jobs, and returns what has happened to each. It checks for room before it starts the first.
+     *
+     * @param keys the key of each start
+     */
+    default List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+        throw Refusals.unsupported("a job");
+    }
+
+    /** What one of many starts has done. */
+    enum Outcome {
+        CREATED,
+        EXISTS,
+        /** The key belongs to another input, or to a closed execution that the options refuse. */
+        CONFLICT
+    }
 
     /** Returns how an execution was started, or empty if the engine no longer has its input. */
     Optional<Started> started(String type, String key);

@@ -29,6 +29,7 @@ public final class WorkflowMonitor {
     private final Driver driver;
     private final String startedAt;
     private final AtomicLong lastId = new AtomicLong();
+    private final AtomicLong lastOrder = new AtomicLong();
 
     /** Starts the monitor of a node. */
     public WorkflowMonitor(MusterNode node, WorkflowCatalog catalog) {
@@ -63,6 +64,12 @@ public final class WorkflowMonitor {
     /** Returns a text that no other call on any node returns, and that is no valid idempotency key of a caller. */
     String newId() {
         return "\t" + node.id() + "/" + startedAt + "/" + lastId.incrementAndGet();
+    }
+
+    /** Returns the time in microseconds, and a later one at each call, so that a caller's work keeps its order. */
+    long nextOrder() {
+        long now = node.host().clock().millis() * 1000;
+        return lastOrder.updateAndGet(last -> Math.max(last + 1, now));
     }
 
     CodeWatchdog watchdog() {

@@ -7,6 +7,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import java.lang.reflect.Type;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
@@ -23,6 +24,7 @@ public final class WorkflowType {
     private final Instances instances;
     private final Class<?> type;
     private final KnownSignals signals;
+    private final boolean job;
     private final Set<Class<?>> collaborators = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Long fingerprint;
 
@@ -33,18 +35,43 @@ public final class WorkflowType {
     }
 
     WorkflowType(WorkflowCatalog catalog, Class<?> type, WorkflowOptions options, Instances instances) {
-        Type[] types = new TypeVariables(type).resolve(WorkflowCode.class.getTypeParameters());
+        this(catalog, type, options, instances, null);
+    }
+
+    /** Creates the workflow of a job if the type of its argument is given. */
+    WorkflowType(
+            WorkflowCatalog catalog,
+            Class<?> type,
+            WorkflowOptions options,
+            Instances instances,
+            @Nullable Type argument) {
+        Type[] types = argument != null
+                ? new Type[] {argument, Void.class}
+                : new TypeVariables(type).resolve(WorkflowCode.class.getTypeParameters());
         if (Arrays.equals(types, WorkflowCode.class.getTypeParameters())) {
             throw new IllegalArgumentException(type.getSimpleName()
                     + " does not name its input and result types. Implement WorkflowCode<I, O>, with Void for none");
         }
+        String where = argument != null ? options.name() : type.getSimpleName() + ".run";
         this.catalog = catalog;
         this.options = options;
-        this.input = catalog.payloads().codec(types[0], "the input of " + type.getSimpleName() + ".run");
-        this.result = catalog.payloads().codec(types[1], "the result of " + type.getSimpleName() + ".run");
+        this.input = catalog.payloads().codec(types[0], "the input of " + where);
+        this.result = catalog.payloads().codec(types[1], "the result of " + where);
         this.instances = instances;
         this.type = type;
         this.signals = new KnownSignals(type);
+        this.job = argument != null;
+        // A job's code is Muster's, and nothing is compared with it.
+        this.fingerprint = job ? 0L : null;
+    }
+
+    /** Returns whether the code only calls the method of a job. */
+    public boolean job() {
+        return job;
+    }
+
+    Instant now() {
+        return catalog.monitor().host().clock().instant();
     }
 
     /** Returns the stored name. */

@@ -8,6 +8,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivitySlots;
 import io.muster.service.workflow.internal.ActivityType;
@@ -69,6 +70,7 @@ final class ActivityRun {
      * @param arguments what the journal keeps of its arguments
      * @param row its row, or null before its first outcome
      * @param checkpoint the progress of its earlier attempts, or null
+     * @param ticket the slot of a queue that the attempt holds, or null
      */
     record Step(
             RunKey key,
@@ -77,7 +79,8 @@ final class ActivityRun {
             ActivityType type,
             RecordedArguments arguments,
             @Nullable Slot row,
-            @Nullable Bytes checkpoint) {
+            @Nullable Bytes checkpoint,
+            TicketTable.@Nullable Ticket ticket) {
         long serial() {
             return run.serial();
         }
@@ -186,6 +189,7 @@ final class ActivityRun {
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
             }
+            worker.reportBegun(step.ticket());
             Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
             Runnable deactivate = span.activate();
             SqlSteps.Result result = new SqlSteps.Fenced();

@@ -2,8 +2,10 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.queue.internal.Admission;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Fault;
 import org.jspecify.annotations.Nullable;
 
@@ -179,6 +181,16 @@ record Execution(
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
         // Activities without an outcome may have used the slots after a cut, and their keys must not be used again.
         return cut != null && slot > cut.slot() && !child ? key + "c" : key;
+    }
+
+    /** Returns the queue in which an attempt at an activity needs a slot, or the empty string. */
+    String queueOf(ActivityType activity) {
+        Admission admission = extras().given().admission();
+        String declared = activity.options().queue();
+        if (admission != null && admission.scope() == Admission.Scope.JOB) {
+            return admission.claim().queue();
+        }
+        return admission != null && admission.covers(declared) ? "" : declared;
     }
 
     SearchIndex.Item item(RunKey key) {

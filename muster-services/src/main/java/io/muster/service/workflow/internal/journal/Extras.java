@@ -1,5 +1,8 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.codec.Added;
+import io.muster.service.job.internal.schedule.ScheduleRef;
+import io.muster.service.queue.internal.Admission;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,16 +34,25 @@ record Extras(
      * @param context the values of the context carriers
      * @param deadline the log time of the cancellation, or 0
      * @param firstSignalKey the idempotency key of the signal that came with the start, or empty
+     * @param admission its queue, its queue key and its priority; or null
+     * @param schedule the stored schedule that has started it, or null
      */
     record Given(
             SortedMap<String, String> attributes,
             SortedMap<String, String> context,
             long deadline,
-            String firstSignalKey) {
-        static final Given NONE = new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "");
+            String firstSignalKey,
+            @Added(level = 2) @Nullable Admission admission,
+            @Added(level = 2) @Nullable ScheduleRef schedule) {
+        static final Given NONE =
+                new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "", null, null);
 
         Given withDeadline(long time) {
-            return new Given(attributes, context, time, firstSignalKey);
+            return new Given(attributes, context, time, firstSignalKey, admission, schedule);
+        }
+
+        boolean isJob() {
+            return admission != null && admission.scope() == Admission.Scope.JOB;
         }
     }
 

@@ -3,14 +3,18 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.job.internal.schedule.ScheduleRef;
+import io.muster.service.queue.internal.Admission;
+import io.muster.service.queue.internal.Claim;
+import io.muster.service.queue.internal.Grant;
+import io.muster.service.queue.internal.TicketId;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowEngine;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -38,32 +42,70 @@ sealed interface JournalCommand {
      * @param timeLimit the time from then to its deadline, or 0
      * @param ifClosed what happens to a closed execution with its key
      * @param signal its first signal, or null
+     * @param notBefore the time at which its code begins, or 0
+     * @param order its position in its queue, or 0
      */
     record Launch(
             Extras.Given given,
             long delay,
             long timeLimit,
             StartOptions.IfClosed ifClosed,
-            JournalTables.@Nullable Signal signal) {
-        /** Returns the stored form of the options of a start, or null if it has none. */
-        static @Nullable Launch of(WorkflowEngine.Launch launch) {
-            StartOptions options = launch.options();
-            WorkflowEngine.Message signal = launch.signal();
-            if (options.isDefault() && signal == null && launch.context().isEmpty()) {
-                return null;
-            }
-            return new Launch(
+            JournalTables.@Nullable Signal signal,
+            @Added(level = 2) long notBefore,
+            @Added(level = 2) long order) {
+        private static final Launch PLAIN = of(Extras.Given.NONE);
+
+        /** Returns the options of a start that only passes something on to its execution. */
+        static Launch of(Extras.Given given) {
+            return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0, 0);
+        }
+
+        /**
+         * Returns the stored form of the options of a start, or null if it has none.
+         *
+         * @param home the number of the home shard of its queue
+         */
+        static @Nullable Launch of(
+                StoredStart start,
+                int home,
+                WorkflowEngine.@Nullable Message signal,
+                @Nullable ScheduleRef schedule,
+                long order) {
+            StoredStart.Options options = start.options();
+            boolean queued = !options.queue().isEmpty();
+            Claim claim = new Claim(options.queue(), queued ? home : 0, options.queueKey(), options.priority());
+            Admission.Scope scope =
+                    start.job() ? Admission.Scope.JOB : queued ? Admission.Scope.EXECUTION : Admission.Scope.INHERITED;
+            boolean needed = start.job() || queued || !claim.key().isEmpty() || claim.priority() != 0;
+            Launch launch = new Launch(
                     new Extras.Given(
                             options.attributes(),
-                            launch.context(),
-                            options.deadline().map(Instant::toEpochMilli).orElse(0L),
-                            signal == null ? "" : signal.idempotencyKey()),
-                    options.delay().plusNanos(999_999).toMillis(),
-                    options.timeLimit().map(Duration::toMillis).orElse(0L),
+                            start.context(),
+                            options.deadline(),
+                            signal == null ? "" : signal.idempotencyKey(),
+                            needed ? new Admission(claim, scope) : null,
+                            schedule),
+                    options.delay(),
+                    options.timeLimit(),
                     options.ifClosed(),
-                    signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()));
+                    signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()),
+                    options.startAt(),
+                    queued ? order : 0);
+            return launch.equals(PLAIN) ? null : launch;
         }
     }
+
+    /** Starts many executions. The reply has the outcome of each. */
+    @Added(level = 2)
+    record StartAll(List<Start> starts) implements JournalCommand {}
+
+    /** Brings slots from the home shard of a queue. */
+    @Added(level = 2)
+    record Granted(int home, List<Grant> grants) implements JournalCommand {}
+
+    /** Reports that the holder of a rated slot has begun. */
+    @Added(level = 2)
+    record Begun(TicketId ticket) implements JournalCommand {}
 
     /** Adds a signal whose sender waits for an answer, once for each id. */
     @Added(level = 2)
@@ -194,6 +236,14 @@ sealed interface JournalCommand {
         }
     }
 
+    /** Lets the next attempt at an activity wait for a slot of a queue. */
+    @Added(level = 2)
+    record Enqueue(int slot, String name, String queue, RecordedArguments arguments) implements Progress {}
+
+    /** Gives up the slots of activities that this leader cannot run. */
+    @Added(level = 2)
+    record LeaveQueues() implements Progress {}
+
     /** Ends a timer or the retries of an activity, or asks a child to cancel. */
     @Added(level = 2)
     record Withdraw(int slot) implements Progress {}
@@ -219,10 +269,12 @@ sealed interface JournalCommand {
             int slot,
             String type,
             Origin.Spec spec,
-            @Added(level = 2) @Nullable RecordedArguments arguments) implements Progress {
+            @Added(level = 2) @Nullable RecordedArguments arguments,
+            @Added(level = 2) @Nullable String queue)
+            implements Progress {
         @Override
         public Progress withoutDetails() {
-            return new StartChild(slot, type, spec, null);
+            return new StartChild(slot, type, spec, null, queue);
         }
     }
 

@@ -3,12 +3,11 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.OverloadedException;
-import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
@@ -24,11 +23,11 @@ import io.muster.service.workflow.internal.Pages;
 import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.SearchPages;
+import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.ValueText;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
 final class JournalEngine implements WorkflowEngine {
     /** The room that a start or a signal needs besides its value. */
-    private static final int ROW_BYTES = 1000;
+    static final int ROW_BYTES = 1000;
 
     /** A trim frees more than it must, so that the next starts need none. */
     private static final int TRIM_BYTES = 64 << 10;
@@ -53,15 +52,20 @@ final class JournalEngine implements WorkflowEngine {
     private final WorkflowTelemetry telemetry;
     private final Verifier verifier;
     private final SensitiveFields sensitive;
+    private final JournalStarter starter;
 
     JournalEngine(
-            PartClient<JournalState, JournalCommand, JournalReply> client, WorkflowCatalog catalog, SqlSteps sql) {
+            PartClient<JournalState, JournalCommand, JournalReply> client,
+            WorkflowCatalog catalog,
+            SqlSteps sql,
+            QueueClient queues) {
         this.client = client;
         this.catalog = catalog;
         this.sql = sql;
         this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
         this.verifier = new Verifier(this, client.node());
         this.sensitive = new SensitiveFields(client, catalog.payloads().sensitiveFields());
+        this.starter = new JournalStarter(this, client, sensitive, queues);
         JournalQueries.ALL.forEach(client::serve);
     }
 
@@ -102,7 +106,7 @@ final class JournalEngine implements WorkflowEngine {
                 .sum();
     }
 
-    private ShardId shard(RunKey key) {
+    ShardId shard(RunKey key) {
         return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
     }
 
@@ -110,7 +114,7 @@ final class JournalEngine implements WorkflowEngine {
         return client.read(shard, level, query, argument);
     }
 
-    private JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
+    JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
         JournalReply reply = client.call(shard, command, options);
         return switch (reply.status()) {
             case OK, FULL -> reply;
@@ -129,7 +133,7 @@ final class JournalEngine implements WorkflowEngine {
     }
 
     /** Refuses new work in a full shard, after the journals of closed executions have been dropped. */
-    private void makeRoom(ShardId shard, long bytes) {
+    void makeRoom(ShardId shard, long bytes) {
         try {
             client.checkRoom(shard, bytes);
         } catch (OverloadedException full) {
@@ -144,81 +148,16 @@ final class JournalEngine implements WorkflowEngine {
 
     @Override
     public Launched start(WorkflowType type, String name, Bytes input, Launch launch) {
-        RunKey key = new RunKey(type.name(), name);
-        Message signal = launch.signal();
-        if (signal != null || !launch.options().isDefault()) {
-            client.requireLevel2(shard(key), signal != null ? "signalWithStart" : "a start with options");
-        }
-        Launched signalled = signal == null ? null : signalExisting(key, signal);
-        if (signalled != null) {
-            return signalled;
-        }
-        Host host = client.node().host();
-        long deadline = Waits.deadline(host, client.options().timeout());
-        while (true) {
-            Launched launched = startOnce(type, key, input, launch);
-            if (signal == null || launched.created()) {
-                return launched;
-            }
-            try {
-                String id = signal.idempotencyKey();
-                signal(key.type(), name, signal.name(), signal.value(), id.isEmpty() ? null : id);
-                return launched;
-            } catch (ServiceException e) {
-                // The execution has closed since the start found it, so the rule for a closed one applies.
-                if (!isGone(e) || !Waits.left(host, deadline).isPositive()) {
-                    throw e;
-                }
-            }
-        }
+        return starter.start(type, name, input, launch);
     }
 
-    /**
-     * Offers a signal with a key to the present execution, before a start can replace it. A closed execution confirms
-     * a signal that it has taken earlier.
-     *
-     * @return null if no execution has the signal
-     */
-    private @Nullable Launched signalExisting(RunKey key, Message signal) {
-        Optional<Snapshot> present = signal.idempotencyKey().isEmpty() ? Optional.empty() : find(key.type(), key.key());
-        if (present.isEmpty()) {
-            return null;
-        }
-        try {
-            signal(key.type(), key.key(), signal.name(), signal.value(), signal.idempotencyKey());
-            return new Launched(present.get().info().runId(), false);
-        } catch (ServiceException e) {
-            if (isGone(e)) {
-                return null;
-            }
-            throw e;
-        }
+    @Override
+    public List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+        return starter.startAll(keys, starts);
     }
 
-    private static boolean isGone(ServiceException e) {
-        return e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
-    }
-
-    private Launched startOnce(WorkflowType type, RunKey key, Bytes input, Launch launch) {
-        ShardId shard = shard(key);
-        sensitive.reportTo(shard);
-        try {
-            makeRoom(shard, input.size() + ROW_BYTES);
-        } catch (OverloadedException full) {
-            if (read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null) {
-                throw full;
-            }
-        }
-        long hash = ByteBuffer.wrap(Payloads.sha256(input.array())).getLong();
-        // The context must not fail a start, so it is left out while an older member would drop it.
-        boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
-        boolean absent = !level2 && read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
-        JournalCommand start = new JournalCommand.Start(
-                key, Origin.Spec.of(type, input), hash, null, level2 ? JournalCommand.Launch.of(launch) : null);
-        JournalReply reply = call(key, shard, start, client.options());
-        UUID runId = Objects.requireNonNull(reply.runId());
-        telemetry.linkStart(key, runId, level2 ? launch.context().get(CallContexts.TRACE_PARENT) : null);
-        return new Launched(runId.toString(), reply.created() || absent);
+    JournalStarter starter() {
+        return starter;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.codec.Added;
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +14,23 @@ import org.jspecify.annotations.Nullable;
  * @param runId the id of the execution, for a start
  * @param created whether a start has created the execution; false at command level 1
  * @param reason why a command is {@code REFUSED}
+ * @param outcomes for many starts, the {@link #outcomeOfStart} of each
  */
 record JournalReply(
         Status status,
         @Nullable UUID runId,
         @Added(level = 2) boolean created,
-        @Added(level = 2) @Nullable String reason) {
+        @Added(level = 2) @Nullable String reason,
+        @Added(level = 2) @Nullable Bytes outcomes) {
     static final JournalReply OK = of(Status.OK);
     static final JournalReply UNKNOWN = of(Status.UNKNOWN);
     static final JournalReply CLOSED = of(Status.CLOSED);
     static final JournalReply CONFLICT = of(Status.CONFLICT);
     static final JournalReply FULL = of(Status.FULL);
+
+    /** The order is stored. */
+    static final List<WorkflowEngine.Outcome> OUTCOMES =
+            List.of(WorkflowEngine.Outcome.CREATED, WorkflowEngine.Outcome.EXISTS, WorkflowEngine.Outcome.CONFLICT);
 
     enum Status {
         OK,
@@ -32,11 +41,20 @@ record JournalReply(
         REFUSED
     }
 
+    JournalReply(Status status, @Nullable UUID runId, boolean created, @Nullable String reason) {
+        this(status, runId, created, reason, null);
+    }
+
     private static JournalReply of(Status status) {
         return new JournalReply(status, null, false, null);
     }
 
     static JournalReply refused(String reason) {
         return new JournalReply(Status.REFUSED, null, false, reason);
+    }
+
+    /** Returns the index of this reply's outcome in {@link #OUTCOMES}. */
+    byte outcomeOfStart() {
+        return (byte) (status != Status.OK ? 2 : created ? 0 : 1);
     }
 }

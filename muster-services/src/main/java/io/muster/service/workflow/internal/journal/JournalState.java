@@ -2,9 +2,13 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Timers;
+import io.muster.service.job.internal.schedule.ScheduleRef;
+import io.muster.service.queue.internal.Grant;
+import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.StartOptions;
@@ -20,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
-final class JournalState implements PartLogic<JournalCommand, JournalReply> {
+final class JournalState implements PartLogic<JournalCommand, JournalReply>, TicketTable.Owner {
     /** The part as clients and workers name it. The shards declare {@link #part} with their node's store. */
     static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
 
@@ -45,12 +49,23 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
     }
 
     @Override
+    public TicketTable tickets() {
+        return tables.tickets;
+    }
+
+    @Override
     public JournalReply apply(JournalCommand command, PartContext<JournalCommand> context) {
         JournalReply reply =
                 switch (command) {
                     case JournalCommand.Advance advance ->
                         change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
                     case JournalCommand.Start start -> start(start, context);
+                    case JournalCommand.StartAll all -> startAll(all, context);
+                    case JournalCommand.Granted granted -> granted(granted, context);
+                    case JournalCommand.Begun begun -> {
+                        tables.tickets.begun(begun.ticket(), context);
+                        yield JournalReply.OK;
+                    }
                     case JournalCommand.Signal signal -> signal(signal, context);
                     case JournalCommand.Cancel cancel -> change(cancel.key(), context, Transition::cancel);
                     case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
@@ -90,6 +105,27 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         change.accept(transition);
         transition.save();
         return transition.droppedResult ? JournalReply.FULL : JournalReply.OK;
+    }
+
+    private JournalReply granted(JournalCommand.Granted granted, PartContext<JournalCommand> context) {
+        ShardId home = new ShardId(ShardId.DEFAULT_GROUP, granted.home());
+        for (Grant grant : granted.grants()) {
+            if (tables.tickets.grant(grant, home, context)) {
+                change(
+                        tables.keyOf(grant.id().serial()),
+                        context,
+                        run -> run.granted(grant.id().step()));
+            }
+        }
+        return JournalReply.OK;
+    }
+
+    private JournalReply startAll(JournalCommand.StartAll all, PartContext<JournalCommand> context) {
+        byte[] outcomes = new byte[all.starts().size()];
+        for (int i = 0; i < outcomes.length; i++) {
+            outcomes[i] = start(all.starts().get(i), context).outcomeOfStart();
+        }
+        return new JournalReply(JournalReply.Status.OK, null, false, null, Bytes.of(outcomes));
     }
 
     private JournalReply signal(JournalCommand.Signal signal, PartContext<JournalCommand> context) {
@@ -169,7 +205,15 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
             fail(parent, "another execution has the key " + start.key(), context);
         }
         JournalReply reply = existing == null ? null : replyOfExisting(start, existing);
-        if (reply != null) {
+        if (existing != null && reply != null) {
+            ScheduleRef schedule =
+                    start.launch() == null ? null : start.launch().given().schedule();
+            if (schedule != null
+                    && (existing.state().closed()
+                            || !schedule.equals(existing.extras().given().schedule()))) {
+                // No later end of that execution would tell the schedule.
+                schedule.ended(start.key().key(), context);
+            }
             return reply;
         }
         if (existing != null) {
@@ -198,6 +242,13 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
             if (signals || launch.ifClosed() == StartOptions.IfClosed.REFUSE) {
                 return JournalReply.CLOSED;
             }
+            // Applications move a job to another time by cancelling it and enqueuing it again.
+            if (launch.given().isJob()
+                    && launch.given().schedule() == null
+                    && !completed
+                    && existing.state() != WorkflowState.FAILED) {
+                return null;
+            }
         }
         return signals || existing.origin().inputHash() == start.inputHash() ? found : JournalReply.CONFLICT;
     }
@@ -208,7 +259,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         // A child that starts again after a restore keeps the keys of its SQL steps.
         UUID runId = parent == null ? context.entry().nextUuid() : childRunId(start.key());
         long now = context.entry().time().toEpochMilli();
-        long begun = launch == null ? now : now + launch.delay();
+        long begun = launch == null ? now : Math.max(now + launch.delay(), launch.notBefore());
         Origin origin = new Origin(
                 tables.serials.next(), runId, 0, start.spec(), start.inputHash(), now, begun, context.token(), parent);
         Extras.Given given = launch == null
@@ -217,8 +268,9 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
         tables.executions.put(start.key(), Execution.started(origin, Extras.of(given, 0)));
         if (launch != null) {
             change(start.key(), context, run -> run.launch(launch));
+        } else {
+            context.wakeWorker(new Notice.Ready(origin.serial()));
         }
-        context.wakeWorker(new Notice.Ready(origin.serial()));
         context.wakeWorker(new Notice.Started(start.key().type()));
         return new JournalReply(JournalReply.Status.OK, runId, context.level() >= 2, null);
     }
@@ -255,6 +307,7 @@ final class JournalState implements PartLogic<JournalCommand, JournalReply> {
     @Override
     public void recovered(long floor, PartContext<JournalCommand> context) {
         tables.serials.set(Math.max(tables.serials.value(), floor));
+        tables.tickets.recovered(floor, context);
         for (RunKey key : tables.keys(OPEN)) {
             Execution run = tables.executions.require(key);
             for (int slot = 0; slot < run.length(); slot++) {

@@ -5,6 +5,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
+import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
@@ -53,6 +54,7 @@ final class JournalTables {
 
     final SearchIndex search = new SearchIndex();
     final Attachments attachments;
+    final TicketTable tickets;
     /** The open executions. */
     final Table<RunKey, Execution> executions;
 
@@ -86,6 +88,7 @@ final class JournalTables {
         allowance = tables.counter("allowance");
         closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
         attachments = new Attachments(tables);
+        tickets = new TicketTable(tables);
         tables.add("closed", closed, closed::weight);
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
         slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight() + row.detailWeight());
@@ -317,6 +320,12 @@ final class JournalTables {
         Optional<Instant> delayed = timers.due(new Slot.Key(run.serial(), DELAY));
         if (delayed.isPresent()) {
             return "its start at " + delayed.get();
+        }
+        for (TicketTable.Ticket ticket :
+                run.stall().isEmpty() ? tickets.of(run.serial()) : List.<TicketTable.Ticket>of()) {
+            if (!ticket.granted()) {
+                return "a slot of queue '" + ticket.claim().queue() + "'";
+            }
         }
         Execution.Await await = run.await();
         Slot slot = await == null ? null : slot(run.serial(), await.slot());

@@ -4,6 +4,8 @@ import io.muster.CommandRejectedException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.queue.internal.Admission;
+import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.WorkflowParked;
@@ -115,6 +117,13 @@ final class JournalWorker implements PartWorker {
         }
     }
 
+    /** Tells the queue of a rated slot, without waiting, that its holder begins now. */
+    void reportBegun(TicketTable.@Nullable Ticket ticket) {
+        if (ticket != null && ticket.phase() == TicketTable.Phase.GRANTED_RATED) {
+            leader.startHelper("muster-queue", () -> leader.write(new JournalCommand.Begun(ticket.id())));
+        }
+    }
+
     private synchronized void offer(long serial) {
         Wakeup wakeup = live.get(serial);
         if (wakeup != null) {
@@ -192,11 +201,20 @@ final class JournalWorker implements PartWorker {
             if (!stall.equals(run.stall())) {
                 new RunWriter(this, run, null).write(new JournalCommand.Note(stall));
             }
+            if (leader.read(state -> state.tickets().of(run.serial())).stream()
+                    .anyMatch(ticket -> ticket.id().step() != RunTickets.EXECUTION)) {
+                new RunWriter(this, run, null).write(new JournalCommand.LeaveQueues());
+            }
             return false;
         }
         boolean inherited = run.token() != leader.token();
         Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
         RunWriter writer = new RunWriter(this, run, permit.orElse(null));
+        Admission admission = run.extras().given().admission();
+        if (admission != null && admission.scope() == Admission.Scope.EXECUTION) {
+            reportBegun(leader.<TicketTable.@Nullable Ticket>read(
+                    state -> state.tickets().find(run.serial(), RunTickets.EXECUTION)));
+        }
         LiveSteps steps = new LiveSteps(this, type, key, run, writer, wakeup);
         try {
             Ending ending = inherited && permit.isEmpty()

@@ -7,6 +7,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
@@ -61,6 +62,9 @@ final class LiveSteps extends ReplaySteps {
     private Execution execution;
     /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
     private boolean ahead;
+
+    /** Whether an attempt has been sent to its queue since the latest look at the journal. */
+    private boolean enqueued;
 
     private boolean stalled;
     private boolean warned;
@@ -177,7 +181,7 @@ final class LiveSteps extends ReplaySteps {
         }
         for (int slot : slots) {
             Slot row = running.containsKey(slot) ? null : recorded(slot);
-            if (row != null && (row.phase() != Slot.Phase.DUE || row.token() == leader.token())) {
+            if (row != null && !row.mayHaveBegun(leader.token())) {
                 withdrawn.remove(slot);
                 if (!row.done() && row.mark() != Slot.Mark.CANCEL_SENT) {
                     write(new JournalCommand.Withdraw(slot));
@@ -239,6 +243,14 @@ final class LiveSteps extends ReplaySteps {
         if (call == null) {
             throw park(difference(slot, "waits before it reaches that slot"));
         }
+        String queue = execution.queueOf(call.type());
+        TicketTable.Ticket ticket =
+                queue.isEmpty() ? null : readState(tables -> tables.tickets.find(origin.serial(), slot));
+        if (!queue.isEmpty() && (ticket == null || !ticket.admits(leader.token()))) {
+            write(new JournalCommand.Enqueue(slot, call.type().name(), queue, record(call.arguments())));
+            enqueued = true;
+            return;
+        }
         Attachments.Checkpoint checkpoint =
                 readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
         ActivityRun.Step step = new ActivityRun.Step(
@@ -248,7 +260,8 @@ final class LiveSteps extends ReplaySteps {
                 call.type(),
                 record(call.arguments()),
                 row,
-                checkpoint == null ? null : checkpoint.value());
+                checkpoint == null ? null : checkpoint.value(),
+                ticket);
         ActivityRun activity = new ActivityRun(worker, writer, wakeup, step);
         if (!leader.start("muster-activity", () -> activity.run(call.arguments()))) {
             throw suspend();
@@ -306,7 +319,11 @@ final class LiveSteps extends ReplaySteps {
             if (refused != null || (!refusals.isEmpty() && running.isEmpty())) {
                 throw park(refused != null ? refused : refusals.firstEntry().getValue());
             }
+            enqueued = false;
             startDue(slot, view);
+            if (enqueued) {
+                continue;
+            }
             noteWaitForSlot();
             boolean idle = execution.state() == WorkflowState.WAITING;
             Execution.Await wanted = new Execution.Await(slot, mode(slot));
@@ -335,7 +352,7 @@ final class LiveSteps extends ReplaySteps {
         }
         startUnstarted();
         view.due().forEach((slot, row) -> {
-            boolean givenUp = withdrawn.contains(slot) && atLevel2() && row.token() == leader.token();
+            boolean givenUp = withdrawn.contains(slot) && atLevel2() && !row.mayHaveBegun(leader.token());
             if (!running.containsKey(slot) && !refusals.containsKey(slot) && !givenUp) {
                 start(slot, row);
             }

@@ -238,9 +238,16 @@ abstract class ReplaySteps implements Steps {
             compare(row, arguments, type::print);
         }
         if ((row == null || !row.done()) && !beforeCut(next - 1)) {
+            requireQueues(type.options().queue());
             begin(next - 1, type, arguments, row);
         }
         return accept();
+    }
+
+    private void requireQueues(String queue) {
+        if (!queue.isEmpty() && !atLevel2()) {
+            throw stall("command level 2 for the queue '" + queue + "'");
+        }
     }
 
     /** Counts the latest call as agreeing with the journal, and returns its slot. */
@@ -254,11 +261,14 @@ abstract class ReplaySteps implements Steps {
         Slot row = claim(HistoryEntry.Kind.CHILD, type.name());
         compare(row, childInput, type::print);
         if (row == null) {
+            String queue = type.options().queue();
+            requireQueues(queue);
             add(new JournalCommand.StartChild(
                     next - 1,
                     type.name(),
                     Origin.Spec.of(type, childInput),
-                    RecordedArguments.of(workflow, childInput)));
+                    RecordedArguments.of(workflow, childInput),
+                    queue.isEmpty() ? null : queue));
         }
         return accept();
     }

@@ -108,7 +108,12 @@ abstract class RunEdit {
                 extras.stored());
     }
 
+    final RunTickets tickets() {
+        return new RunTickets(this);
+    }
+
     final void save() {
+        tickets().settle(before.serial());
         Execution after = row();
         if (state.closed()) {
             tables.close(key, after, unreadAtEnd, atLevel2());
@@ -148,6 +153,9 @@ abstract class RunEdit {
         }
         if (row.phase() == Slot.Phase.OK && tables.attachments.checkpoints.size() > 0) {
             tables.attachments.checkpoints.remove(at(slot));
+        }
+        if (row.done() || row.attempts() > (old == null ? 0 : old.attempts())) {
+            tickets().release(slot);
         }
         lastWait = slot >= length ? 0 : lastWait;
         details -= old == null ? 0 : old.detailWeight();
@@ -196,6 +204,7 @@ abstract class RunEdit {
 
     final void remove(int slot) {
         Slot old = tables.slots.remove(at(slot));
+        tickets().release(slot);
         bytes -= old == null ? 0 : old.weight();
         details -= old == null ? 0 : old.detailWeight();
         tables.timers.cancel(at(slot));

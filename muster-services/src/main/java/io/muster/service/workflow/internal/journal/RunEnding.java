@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
@@ -117,6 +118,10 @@ abstract class RunEnding extends RunEdit {
         Origin.Parent parent = origin.parent();
         if (parent != null) {
             context.send(parent.shard(), row().endFor(parent, key, atLevel2()));
+        }
+        ScheduleRef schedule = extras.given().schedule();
+        if (schedule != null) {
+            schedule.ended(key.key(), context);
         }
         stall = atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
         origin = origin.withInput(

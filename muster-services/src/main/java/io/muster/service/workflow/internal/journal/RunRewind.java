@@ -182,7 +182,10 @@ final class RunRewind extends RunEdit {
         firstInput = null;
         Extras.Given given = extras.given();
         // The key of a signal belongs to the run that has received it.
-        extras = Extras.of(new Extras.Given(given.attributes(), given.context(), given.deadline(), ""), extras.round());
+        extras = Extras.of(
+                new Extras.Given(
+                        given.attributes(), given.context(), given.deadline(), "", given.admission(), given.schedule()),
+                extras.round());
         status = "";
         begin(Collections.emptySortedMap());
     }

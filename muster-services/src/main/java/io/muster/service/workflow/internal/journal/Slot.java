@@ -55,12 +55,14 @@ record Slot(
         /** The compensations have given up this activity. */
         ABANDONED,
         /** A retry has asked how this child has ended, and keeps it only if it has completed. */
-        RECALLED
+        RECALLED,
+        /** An earlier leader may have begun the attempt that waits for a slot, so it must get an outcome. */
+        IN_DOUBT
     }
 
     enum Phase {
         PENDING,
-        /** An activity waits for its next attempt. */
+        /** An activity waits for the time of its next attempt, or for a slot of a queue. */
         BACKOFF,
         /** The next attempt may have begun. */
         DUE,
@@ -101,6 +103,16 @@ record Slot(
         return phase == Phase.FAILED && fault != null && fault.type().equals(JOURNAL_FULL);
     }
 
+    /** Returns whether this is an activity that waits, and that can end without a further attempt. */
+    boolean waitsIdly() {
+        return phase == Phase.BACKOFF && mark != Mark.IN_DOUBT;
+    }
+
+    /** Returns whether another leader than the given one may have begun an attempt that has no outcome. */
+    boolean mayHaveBegun(long leader) {
+        return !done() && (mark == Mark.IN_DOUBT || (phase == Phase.DUE && token != leader));
+    }
+
     int round() {
         return trace == null ? 0 : trace.round();
     }
@@ -112,7 +124,7 @@ record Slot(
 
     /** Returns the time that the attempts and delays have taken since the start or the resumption of this activity. */
     Duration elapsed() {
-        return Duration.ofMillis(trace == null || trace.started() == 0 ? 0 : time - trace.started());
+        return Duration.ofMillis(trace == null || trace.started() == 0 ? 0 : time - trace.started() - trace.queued());
     }
 
     Slot resumed() {
@@ -179,7 +191,7 @@ record Slot(
     HistoryEntry.Outcome outcome() {
         return switch (phase) {
             case PENDING -> HistoryEntry.Outcome.PENDING;
-            case BACKOFF, DUE -> HistoryEntry.Outcome.RETRYING;
+            case BACKOFF, DUE -> attempts == 0 ? HistoryEntry.Outcome.PENDING : HistoryEntry.Outcome.RETRYING;
             case OK -> HistoryEntry.Outcome.OK;
             case FAILED -> HistoryEntry.Outcome.FAILED;
             case TIMED_OUT -> HistoryEntry.Outcome.TIMED_OUT;

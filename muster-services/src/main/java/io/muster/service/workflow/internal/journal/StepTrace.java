@@ -14,17 +14,27 @@ import org.jspecify.annotations.Nullable;
  * @param node the node of an activity's latest attempt, or null
  * @param round the number of retries and restarts before the step was made
  * @param earlier the failed attempts before the latest attempt, or null
+ * @param queued the time that it has waited for slots since {@code started}
  */
 record StepTrace(
         long started,
         @Added(level = 2) @Nullable String node,
         @Added(level = 2) int round,
-        @Added(level = 2) @Nullable Failures earlier) {
+        @Added(level = 2) @Nullable Failures earlier,
+        @Added(level = 2) long queued) {
     private static final int FAILURES_MAX = 9;
 
     record Failures(List<Failure> attempts) {}
 
     record Failure(int attempt, long time, String node, Fault fault) {}
+
+    StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
+        this(started, node, round, earlier, 0);
+    }
+
+    StepTrace waited(long millis) {
+        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis);
+    }
 
     List<Failure> failures() {
         return earlier == null ? List.of() : earlier.attempts();
@@ -47,7 +57,8 @@ record StepTrace(
                 begun,
                 timing == null ? null : timing.node(),
                 round,
-                kept.isEmpty() ? null : new Failures(List.copyOf(kept)));
+                kept.isEmpty() ? null : new Failures(List.copyOf(kept)),
+                queued);
     }
 
     StepTrace resumed() {
@@ -55,7 +66,7 @@ record StepTrace(
     }
 
     StepTrace abridged() {
-        return new StepTrace(started, node, round, null);
+        return new StepTrace(started, node, round, null, queued);
     }
 
     long weight() {

@@ -3,7 +3,6 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
@@ -13,8 +12,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The change that one command makes to one execution, during apply. */
 final class Transition extends RunEnding {
@@ -30,18 +29,15 @@ final class Transition extends RunEnding {
         if (command.remarks() != null) {
             remark(command.remarks());
         }
-        if (!(progress instanceof JournalCommand.Note)
-                && !(progress instanceof JournalCommand.Heartbeat)
-                && !(progress instanceof JournalCommand.Answer)
-                && !(progress instanceof JournalCommand.Unchanged)
-                && !(progress instanceof JournalCommand.Queued)
-                && !(progress instanceof JournalCommand.Wait wait && wait.busy())) {
+        if (showsSurvival(progress)) {
             stall = "";
             settle();
         }
         switch (progress) {
             case JournalCommand.Attempted attempt -> attempted(attempt);
             case JournalCommand.Schedule step -> schedule(step);
+            case JournalCommand.Enqueue step -> tickets().enqueue(step);
+            case JournalCommand.LeaveQueues all -> tickets().releaseSteps();
             case JournalCommand.StartChild child -> startChild(child);
             case JournalCommand.Wait wait -> waitFor(wait);
             case JournalCommand.Note note -> note(note.stall());
@@ -55,6 +51,35 @@ final class Transition extends RunEnding {
             case JournalCommand.Unchanged nothing -> {}
             case JournalCommand.End end -> end(end);
             case JournalCommand.Continue next -> continueAsNew(next.spec());
+        }
+    }
+
+    /** Returns whether a command shows that the code has run under this leader without ending its JVM. */
+    private boolean showsSurvival(JournalCommand.Progress progress) {
+        if (progress instanceof JournalCommand.Wait wait) {
+            return !wait.busy()
+                    && tables.tickets.of(origin.serial()).stream()
+                            .noneMatch(ticket -> inDoubt(slot(ticket.id().step())));
+        }
+        return !(progress instanceof JournalCommand.Note
+                || progress instanceof JournalCommand.Heartbeat
+                || progress instanceof JournalCommand.Answer
+                || progress instanceof JournalCommand.Unchanged
+                || progress instanceof JournalCommand.Queued
+                || progress instanceof JournalCommand.Enqueue
+                || progress instanceof JournalCommand.LeaveQueues);
+    }
+
+    private static boolean inDoubt(@Nullable Slot row) {
+        return row != null && !row.done() && row.mark() == Slot.Mark.IN_DOUBT;
+    }
+
+    /** Lets the execution or one of its activities go on with the slot that it has waited for. */
+    void granted(int step) {
+        if (tickets().granted(step)) {
+            fire(step);
+        } else {
+            proceed();
         }
     }
 
@@ -89,9 +114,12 @@ final class Transition extends RunEnding {
         if (launch.signal() != null) {
             signals.add(launch.signal().name(), launch.signal().value());
         }
-        if (launch.delay() > 0) {
+        if (origin.begun() > now) {
             state = WorkflowState.WAITING;
             tables.timers.set(at(JournalTables.DELAY), Instant.ofEpochMilli(origin.begun()));
+        } else {
+            wake = true;
+            tickets().awaitFirstSlot(launch.order() == 0 ? now * 1000 : launch.order());
         }
     }
 
@@ -202,7 +230,7 @@ final class Transition extends RunEnding {
 
     private void withdraw(int slot) {
         Slot row = slot(slot);
-        if (row == null || row.done() || row.mark() == Slot.Mark.CANCEL_SENT) {
+        if (row == null || row.done() || row.mark() == Slot.Mark.CANCEL_SENT || inDoubt(row)) {
             return;
         }
         if (row.kind() == HistoryEntry.Kind.CHILD) {
@@ -224,15 +252,14 @@ final class Transition extends RunEnding {
         Slot row = tables.slots.require(at(child.slot()));
         RunKey childKey = childKey(child.slot(), row);
         Origin.Parent parent = new Origin.Parent(context.shard(), origin.serial(), child.slot(), row.round());
-        SortedMap<String, String> inherited = extras.given().context();
-        JournalCommand.Launch launch = inherited.isEmpty()
-                ? null
-                : new JournalCommand.Launch(
-                        new Extras.Given(Collections.emptySortedMap(), inherited, 0, ""),
-                        0,
-                        0,
-                        StartOptions.IfClosed.KEEP,
-                        null);
+        Extras.Given inherited = new Extras.Given(
+                Collections.emptySortedMap(),
+                extras.given().context(),
+                0,
+                "",
+                tickets().forChild(child.queue()),
+                null);
+        JournalCommand.Launch launch = inherited.equals(Extras.Given.NONE) ? null : JournalCommand.Launch.of(inherited);
         context.send(
                 context.locate(childKey.type(), childKey.key()),
                 new JournalCommand.Start(childKey, child.spec(), row.inputHash(), parent, launch));
@@ -262,15 +289,13 @@ final class Transition extends RunEnding {
             return;
         }
         Slot row = tables.slots.require(at(current.slot()));
-        if (cancels(current.mode())) {
+        if (cancels(current.mode()) && !inDoubt(row)) {
             // First, so that an ANY is cancelled and not won by a back-off that ends here too.
             await = null;
             deliverCancellation();
             move(current.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
             proceed();
-        } else if (current.mode() == Execution.Mode.DRAINING
-                && cancel != Execution.Cancel.NONE
-                && row.phase() == Slot.Phase.BACKOFF) {
+        } else if (current.mode() == Execution.Mode.DRAINING && cancel != Execution.Cancel.NONE && row.waitsIdly()) {
             fill(current.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
         }
     }
@@ -279,7 +304,7 @@ final class Transition extends RunEnding {
         cancel = Execution.Cancel.DELIVERED;
         for (int i = 0; i < length; i++) {
             Slot row = slot(i);
-            if (row != null && row.phase() == Slot.Phase.BACKOFF) {
+            if (row != null && row.waitsIdly()) {
                 move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
             } else if (row != null) {
                 cancelChild(i, row);
@@ -288,7 +313,7 @@ final class Transition extends RunEnding {
     }
 
     void cancel() {
-        if (tables.timers.due(at(JournalTables.DELAY)).isPresent()) {
+        if (tables.timers.due(at(JournalTables.DELAY)).isPresent() || tickets().awaitsFirstSlot()) {
             cancel = Execution.Cancel.DELIVERED;
             close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
         } else if (atLevel2() && state == WorkflowState.PARKED && !compensating && retry < 0) {
@@ -339,6 +364,7 @@ final class Transition extends RunEnding {
     void fire(int slot) {
         if (slot == JournalTables.DELAY) {
             proceed();
+            tickets().awaitFirstSlot(origin.begun() * 1000);
         } else if (slot == JournalTables.DEADLINE) {
             cancel();
         }

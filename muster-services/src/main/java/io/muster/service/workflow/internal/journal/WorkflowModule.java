@@ -4,16 +4,30 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.Stalls;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.job.internal.JobClient;
+import io.muster.service.job.internal.schedule.ScheduleRef;
+import io.muster.service.job.internal.schedule.ScheduleState;
+import io.muster.service.job.internal.schedule.StoredScheduleClient;
+import io.muster.service.queue.Queues;
+import io.muster.service.queue.internal.Claim;
+import io.muster.service.queue.internal.QueueClient;
+import io.muster.service.queue.internal.QueueConfig;
+import io.muster.service.queue.internal.QueueState;
+import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.ShardModule;
-import io.muster.service.workflow.Workflows;
+import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.internal.EngineChoice;
+import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowClient;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import io.muster.spi.CommandHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +39,47 @@ public final class WorkflowModule implements ServiceModule {
     private final ClosedStore store;
     private final WorkflowCatalog catalog;
     private final EngineChoice choice;
-    private volatile @Nullable WorkflowEngine engine;
+    private final QueueConfig queueConfig;
+    private final Stalls stalls;
+    private volatile @Nullable Started started;
+
+    private record Started(
+            WorkflowEngine engine,
+            WorkflowClient workflows,
+            QueueClient queues,
+            JobClient jobs,
+            StoredScheduleClient schedules) {}
+
+    /** Returns the parts of a node's shards that have workflows, queues and stored schedules. */
+    public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
+        return List.of(
+                store.part(),
+                QueueState.part((context, target, grants) -> context.send(
+                        JournalState.PART,
+                        target,
+                        new JournalCommand.Granted(context.shard().number(), grants))),
+                ScheduleState.part(WorkflowModule::startOccurrence));
+    }
+
+    private static void startOccurrence(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule) {
+        int home = context.locate(Claim.HOME_TYPE, start.options().queue()).number();
+        JournalCommand.Launch launch = JournalCommand.Launch.of(start, home, null, schedule, start.order());
+        context.send(
+                JournalState.PART,
+                context.locate(start.type(), key),
+                JournalStarter.command(new RunKey(start.type(), key), start, launch));
+    }
 
     /** Creates the module. */
     public WorkflowModule(
-            MusterConfig config, ShardModule shards, ClosedStore store, SqlSteps sql, CallContexts contexts) {
+            MusterConfig config,
+            ShardModule shards,
+            ClosedStore store,
+            SqlSteps sql,
+            CallContexts contexts,
+            Stalls stalls) {
+        this.queueConfig = new QueueConfig(config);
+        this.stalls = stalls;
         this.catalog = new WorkflowCatalog(contexts);
         this.store = store;
         this.choice = new EngineChoice(config);
@@ -45,21 +95,47 @@ public final class WorkflowModule implements ServiceModule {
     @Override
     public void start(MusterNode node) {
         catalog.attach(new WorkflowMonitor(node, catalog));
-        JournalEngine started = new JournalEngine(shards.client(JournalState.PART), catalog, sql);
-        engine = choice.open(started, node, catalog, sql);
-        started.telemetry().gauges(started::count);
-        node.telemetry().gauge("muster_workflows_closed_bytes", started::closedBytes);
-        started.verifier().start();
-        shards.lead(JournalState.PART, leader -> new JournalWorker(started, store, leader));
+        QueueClient queues = new QueueClient(shards, queueConfig, JournalState.PART);
+        JournalEngine builtIn = new JournalEngine(shards.client(JournalState.PART), catalog, sql, queues);
+        WorkflowEngine engine = choice.open(builtIn, node, catalog, sql);
+        WorkflowClient workflows = new WorkflowClient(catalog, engine);
+        JobClient jobs = new JobClient(catalog, workflows);
+        StoredScheduleClient schedules =
+                new StoredScheduleClient(shards, catalog, jobs, builtIn.starter()::checkRoom, stalls);
+        started = new Started(engine, workflows, queues, jobs, schedules);
+        builtIn.telemetry().gauges(builtIn::count);
+        node.telemetry().gauge("muster_workflows_closed_bytes", builtIn::closedBytes);
+        builtIn.verifier().start();
+        shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader));
+        jobs.audit().start(node.host(), builtIn::counts, schedules::countsByTarget);
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the workflows have not started");
     }
 
     private WorkflowEngine engine() {
-        return Objects.requireNonNull(engine, "the workflows have not started");
+        return started().engine();
     }
 
     /** Returns the callers' view. */
-    public Workflows workflows() {
-        return new WorkflowClient(catalog, engine());
+    public WorkflowClient workflows() {
+        return started().workflows();
+    }
+
+    /** Returns the jobs. */
+    public JobClient jobs() {
+        return started().jobs();
+    }
+
+    /** Returns the queues. */
+    public Queues queues() {
+        return started().queues();
+    }
+
+    /** Returns the stored schedules. */
+    public StoredSchedules schedules() {
+        return started().schedules();
     }
 
     /** Returns the code that this node has. */
@@ -76,6 +152,8 @@ public final class WorkflowModule implements ServiceModule {
     @Override
     public void stop() {
         engine().stop();
+        started().queues().stop();
+        started().jobs().audit().stop();
         catalog.monitor().stop();
     }
 }

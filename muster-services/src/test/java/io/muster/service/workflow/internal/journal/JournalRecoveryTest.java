@@ -42,7 +42,7 @@ class JournalRecoveryTest {
     }
 
     private void startChild(long input) {
-        advance(PARENT, new JournalCommand.StartChild(0, "child", SPEC, new RecordedArguments(input, 0, null)));
+        advance(PARENT, new JournalCommand.StartChild(0, "child", SPEC, new RecordedArguments(input, 0, null), null));
     }
 
     /** Starts the child as the parent had done in entries that it has lost. */

@@ -1,0 +1,30 @@
+package io.muster.service.job.internal.schedule;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader has decided for one schedule.
+ *
+ * @param name the name of the schedule
+ * @param revision the revision that the decision is based on
+ * @param starts the occurrences to start
+ * @param backfilled whether they belong to the backfill
+ * @param skipped the occurrences that are skipped for an overlap
+ * @param cursor the new cursor
+ * @param next the first occurrence after it
+ * @param backfill what is left of the backfill, or null
+ * @param code the version and the retention that the leader's code declares, or null if it lacks the code
+ */
+record Plan(
+        String name,
+        long revision,
+        List<Long> starts,
+        boolean backfilled,
+        int skipped,
+        long cursor,
+        long next,
+        Progress.@Nullable Backfill backfill,
+        @Nullable Code code) {
+    record Code(int version, long retention) {}
+}

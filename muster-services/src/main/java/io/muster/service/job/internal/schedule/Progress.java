@@ -1,0 +1,63 @@
+package io.muster.service.job.internal.schedule;
+
+import io.muster.service.job.Overlap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated progress of a schedule. Times are log times in milliseconds, and 0 stands for none.
+ *
+ * @param revision changes with the schedule, so that apply ignores a plan for an earlier state
+ * @param cursor the occurrences up to this time are done
+ * @param next the first occurrence after the cursor, or 0 until the leader has computed it
+ * @param due the time at which the leader was asked for a plan
+ * @param paused whether it is paused
+ * @param running the occurrence whose end it waits for, or null
+ * @param backfill the period that is being backfilled, or null
+ * @param counts what it has done
+ */
+record Progress(
+        long revision,
+        long cursor,
+        long next,
+        long due,
+        boolean paused,
+        @Nullable Running running,
+        @Nullable Backfill backfill,
+        Counts counts) {
+    record Running(String type, long time, boolean backfilled) {}
+
+    /** The occurrences of a period that are not done: those after {@code cursor}, up to {@code to}. */
+    record Backfill(long from, long cursor, long to) {}
+
+    record Counts(long started, long skipped, long last) {}
+
+    /** Returns whether a further execution may start. */
+    boolean free(Overlap overlap) {
+        return overlap == Overlap.ALLOW || running == null;
+    }
+
+    /** Returns whether an occurrence that is due is started or skipped now. None is skipped for a backfill. */
+    boolean decides(Overlap overlap) {
+        return !paused && (free(overlap) || (overlap == Overlap.SKIP && running != null && !running.backfilled()));
+    }
+
+    Progress from(long time) {
+        return new Progress(revision, time, 0, due, paused, running, backfill, counts);
+    }
+
+    Progress withPause(boolean value) {
+        return new Progress(revision, cursor, next, due, value, running, backfill, counts);
+    }
+
+    Progress withRunning(@Nullable Running value) {
+        return new Progress(revision, cursor, next, due, paused, value, backfill, counts);
+    }
+
+    Progress withBackfill(@Nullable Backfill value) {
+        return new Progress(revision, cursor, next, due, paused, running, value, counts);
+    }
+
+    Progress revised(long number, long dueAt) {
+        return new Progress(number, cursor, next, dueAt, paused, running, backfill, counts);
+    }
+}

@@ -1,0 +1,41 @@
+package io.muster.service.job.internal.schedule;
+
+import io.muster.codec.Added;
+import io.muster.service.workflow.internal.StoredStart;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of the stored schedules of a shard. All need command level 2. Times are in milliseconds. */
+public sealed interface ScheduleCommand {
+    /** Creates or updates a schedule. Without a target, it only updates the times. */
+    @Added(level = 2)
+    record Put(String name, Times times, @Nullable StoredStart target) implements ScheduleCommand {}
+
+    /** Removes a schedule. */
+    @Added(level = 2)
+    record Delete(String name) implements ScheduleCommand {}
+
+    /** Begins or ends a pause. */
+    @Added(level = 2)
+    record Pause(String name, boolean paused) implements ScheduleCommand {}
+
+    /** Sets the period to backfill, or ends the backfill if {@code to} is 0. */
+    @Added(level = 2)
+    record Backfill(String name, long from, long to) implements ScheduleCommand {}
+
+    /** Carries out the leader's plans. */
+    @Added(level = 2)
+    record Fire(List<Plan> plans) implements ScheduleCommand {}
+
+    /** Reports that the execution of an occurrence has ended. */
+    @Added(level = 2)
+    record Ended(String name, String key) implements ScheduleCommand {}
+
+    /** The reply to a command. */
+    enum Reply {
+        OK,
+        CREATED,
+        UNKNOWN,
+        BUSY
+    }
+}

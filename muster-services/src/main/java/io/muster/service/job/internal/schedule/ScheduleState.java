@@ -1,0 +1,310 @@
+package io.muster.service.job.internal.schedule;
+
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Timers;
+import io.muster.service.job.Overlap;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.sharding.internal.PartLogic;
+import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.sharding.internal.ShardPart;
+import io.muster.service.workflow.internal.StoredStart;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The stored schedules of one shard. An occurrence is marked as done in the entry that sends its start. */
+public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleCommand.Reply> {
+    /** The part as clients and other parts name it. The shards declare {@link #part}. */
+    static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
+            part((context, start, key, schedule) -> {});
+
+    private final Starter starter;
+    private final Table<String, Definition> definitions;
+    private final Table<String, Progress> progress;
+    private final Timers<String> timers;
+    private final Counter revisions;
+    private final TreeSet<String> names = new TreeSet<>();
+    private final TreeSet<String> due = new TreeSet<>();
+    private final TreeMap<String, Long> targets = new TreeMap<>();
+
+    /** Sends the start of an occurrence to the workflow engine. It runs in apply. */
+    public interface Starter {
+        /** Sends a start, whose execution must report its end to the schedule. */
+        void start(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule);
+    }
+
+    /** What a schedule starts, and when. A fixed rate has an occurrence at {@code anchor}. */
+    record Definition(Times times, StoredStart target, long anchor) {}
+
+    /** A schedule without its argument. */
+    record Row(String name, Times times, long anchor, String target, Progress progress) {}
+
+    /** The notice that a schedule needs a plan. */
+    enum Notice {
+        DUE
+    }
+
+    private ScheduleState(PartTables tables, Starter starter) {
+        this.starter = starter;
+        definitions =
+                tables.table("definitions", String.class, Definition.class, (name, row) -> weight(name, row.target()));
+        progress = tables.table("progress", String.class, Progress.class, (name, row) -> 0);
+        timers = tables.timers("timers", String.class);
+        revisions = tables.counter("revisions");
+        definitions.index((name, before, after) -> {
+            if (before != null) {
+                targets.merge(before.target().type(), -1L, (one, other) -> one + other == 0 ? null : one + other);
+                names.remove(name);
+            }
+            if (after != null) {
+                targets.merge(after.target().type(), 1L, Long::sum);
+                names.add(name);
+            }
+        });
+        progress.index((name, before, after) -> {
+            if (after != null && after.due() != 0) {
+                due.add(name);
+            } else {
+                due.remove(name);
+            }
+        });
+    }
+
+    /** Returns the part of the shards that has the stored schedules. */
+    public static ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> part(Starter starter) {
+        return ShardPart.of(
+                "schedule",
+                ScheduleCommand.class,
+                ScheduleCommand.Reply.class,
+                tables -> new ScheduleState(tables, starter));
+    }
+
+    static long weight(String name, StoredStart target) {
+        return 1200L
+                + 3L * name.length()
+                + target.input().size()
+                + Stream.concat(target.options().attributes().values().stream(), target.context().values().stream())
+                        .mapToLong(value -> 150L + value.length())
+                        .sum();
+    }
+
+    @Override
+    public ScheduleCommand.Reply apply(ScheduleCommand command, PartContext<ScheduleCommand> context) {
+        long now = context.entry().time().toEpochMilli();
+        return switch (command) {
+            case ScheduleCommand.Put put -> put(put, now, context);
+            case ScheduleCommand.Delete delete -> {
+                timers.cancel(delete.name());
+                progress.remove(delete.name());
+                yield definitions.remove(delete.name()) == null
+                        ? ScheduleCommand.Reply.UNKNOWN
+                        : ScheduleCommand.Reply.OK;
+            }
+            case ScheduleCommand.Pause pause ->
+                change(pause.name(), context, row -> (row.paused() && !pause.paused() ? row.from(now) : row)
+                        .withPause(pause.paused()));
+            case ScheduleCommand.Backfill backfill -> backfill(backfill, now, context);
+            case ScheduleCommand.Fire fire -> {
+                fire.plans().forEach(plan -> carryOut(plan, context));
+                yield ScheduleCommand.Reply.OK;
+            }
+            case ScheduleCommand.Ended ended ->
+                change(
+                        ended.name(),
+                        context,
+                        row -> row.running() != null
+                                        && key(ended.name(), row.running().time())
+                                                .equals(ended.key())
+                                ? row.withRunning(null)
+                                : row);
+        };
+    }
+
+    static String key(String name, long time) {
+        return StoredSchedules.keyOf(name, Instant.ofEpochMilli(time));
+    }
+
+    private ScheduleCommand.Reply change(String name, PartContext<?> context, UnaryOperator<Progress> change) {
+        Progress row = progress.find(name);
+        if (row == null) {
+            return ScheduleCommand.Reply.UNKNOWN;
+        }
+        store(name, change.apply(row), context);
+        return ScheduleCommand.Reply.OK;
+    }
+
+    /** Stores the progress, and asks for a plan now, at the next occurrence, or not until something changes. */
+    private void store(String name, Progress row, PartContext<?> context) {
+        long now = context.entry().time().toEpochMilli();
+        Overlap overlap = definitions.require(name).times().overlap();
+        boolean plan = row.next() == 0
+                || (row.next() <= now && row.decides(overlap))
+                || (row.backfill() != null && row.free(overlap));
+        progress.put(name, row.revised(revisions.next(), plan ? now : 0));
+        if (plan || row.paused() || row.next() <= now || row.next() == Times.NEVER) {
+            timers.cancel(name);
+        } else {
+            timers.set(name, Instant.ofEpochMilli(row.next()));
+        }
+        if (plan) {
+            context.wakeWorker(Notice.DUE);
+        }
+    }
+
+    private ScheduleCommand.Reply put(ScheduleCommand.Put put, long now, PartContext<?> context) {
+        Definition old = definitions.find(put.name());
+        StoredStart target = put.target() != null ? put.target() : old == null ? null : old.target();
+        if (target == null) {
+            return ScheduleCommand.Reply.UNKNOWN;
+        }
+        boolean sameRhythm = old != null && old.times().sameRhythm(put.times());
+        long anchor = old != null && sameRhythm
+                ? old.anchor()
+                : put.times().start() != 0 ? put.times().start() : now;
+        definitions.put(put.name(), new Definition(put.times(), target, anchor));
+        if (old == null) {
+            store(put.name(), new Progress(0, now, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);
+            return ScheduleCommand.Reply.CREATED;
+        }
+        // Occurrences that wait stay due. Those that the old start or end has excluded must not become due.
+        return change(
+                put.name(),
+                context,
+                row -> !sameRhythm
+                        ? row.from(Math.max(now, row.cursor())).withBackfill(null)
+                        : row.next() == 0 ? row : row.from(Math.max(row.cursor(), Math.min(now, row.next() - 1))));
+    }
+
+    private ScheduleCommand.Reply backfill(ScheduleCommand.Backfill command, long now, PartContext<?> context) {
+        Progress known = progress.find(command.name());
+        Progress.Backfill present = known == null ? null : known.backfill();
+        if (command.to() != 0 && present != null) {
+            // A repetition has the same beginning, and an end that was cut to an earlier time.
+            boolean same = present.from() == command.from() && (present.to() == command.to() || command.to() > now);
+            return same ? ScheduleCommand.Reply.OK : ScheduleCommand.Reply.BUSY;
+        }
+        return change(
+                command.name(),
+                context,
+                row -> row.withBackfill(
+                        command.to() == 0
+                                ? null
+                                : new Progress.Backfill(
+                                        command.from(), command.from() - 1, Math.min(now, command.to()))));
+    }
+
+    private void carryOut(Plan plan, PartContext<?> context) {
+        Progress row = progress.find(plan.name());
+        if (row == null || row.revision() != plan.revision()) {
+            return;
+        }
+        Definition definition = definitions.require(plan.name());
+        boolean waits = definition.times().overlap() != Overlap.ALLOW;
+        Progress.Running running = row.running();
+        long last = row.counts().last();
+        for (long time : plan.starts()) {
+            start(plan.name(), time, plan.code(), waits, context);
+            running = waits ? new Progress.Running(definition.target().type(), time, plan.backfilled()) : running;
+            last = time;
+        }
+        var counts = new Progress.Counts(
+                row.counts().started() + plan.starts().size(), row.counts().skipped() + plan.skipped(), last);
+        store(
+                plan.name(),
+                new Progress(0, plan.cursor(), plan.next(), 0, row.paused(), running, plan.backfill(), counts),
+                context);
+    }
+
+    private void start(String name, long time, Plan.@Nullable Code code, boolean waits, PartContext<?> context) {
+        StoredStart target = definitions.require(name).target();
+        StoredStart start = new StoredStart(
+                target.type(),
+                code == null ? target.version() : code.version(),
+                code == null ? target.retention() : code.retention(),
+                target.job(),
+                target.input(),
+                target.options(),
+                target.context(),
+                context.entry().time().toEpochMilli() * 1000);
+        starter.start(
+                context, start, key(name, time), new ScheduleRef(context.shard().number(), name, waits));
+    }
+
+    @Override
+    public void tick(PartContext<ScheduleCommand> context) {
+        for (String name : timers.takeDue(context.entry().time(), Timers.PER_TICK)) {
+            store(name, progress.require(name), context);
+        }
+    }
+
+    /** Repeats the start of each awaited occurrence. Its shard may have lost it, or this one the report of its end. */
+    @Override
+    public void recovered(long floor, PartContext<ScheduleCommand> context) {
+        for (String name : names) {
+            Progress row = progress.require(name);
+            Progress.Running running = row.running();
+            if (running != null
+                    && running.type().equals(definitions.require(name).target().type())) {
+                start(name, running.time(), null, true, context);
+            } else if (running != null) {
+                store(name, row.withRunning(null), context);
+            }
+        }
+    }
+
+    /** Returns the first schedules after a name that need a plan. */
+    List<String> due(String after, int max) {
+        List<String> found = new ArrayList<>();
+        for (String name = due.higher(after); name != null && found.size() < max; name = due.higher(name)) {
+            found.add(name);
+        }
+        return found;
+    }
+
+    Definition definition(String name) {
+        return definitions.require(name);
+    }
+
+    Progress progress(String name) {
+        return progress.require(name);
+    }
+
+    @Nullable
+    Row row(String name) {
+        Definition definition = definitions.find(name);
+        return definition == null
+                ? null
+                : new Row(
+                        name,
+                        definition.times(),
+                        definition.anchor(),
+                        definition.target().type(),
+                        progress.require(name));
+    }
+
+    List<Row> page(String prefix, String after, int max) {
+        List<Row> rows = new ArrayList<>();
+        String name = after.compareTo(prefix) < 0 ? names.ceiling(prefix) : names.higher(after);
+        for (; name != null && name.startsWith(prefix) && rows.size() < max; name = names.higher(name)) {
+            rows.add(Objects.requireNonNull(row(name)));
+        }
+        return rows;
+    }
+
+    SortedMap<String, Long> countsByTarget() {
+        return new TreeMap<>(targets);
+    }
+
+    int size() {
+        return names.size();
+    }
+}

@@ -1,0 +1,172 @@
+package io.muster.service.job.internal.schedule;
+
+import io.muster.MusterException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Stalls;
+import io.muster.service.sharding.internal.PartWorker;
+import io.muster.service.sharding.internal.ShardLeader;
+import io.muster.service.workflow.internal.StoredStart;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Plans the schedules of one shard that are due, while this node leads it. It has a thread only meanwhile. */
+final class ScheduleWorker implements PartWorker {
+    private static final int BATCH_MAX = 200;
+
+    /** The most bytes that the starts of one command add to the outbox, unless it has only one plan. */
+    private static final long STARTED_BYTES_MAX = 1 << 20;
+
+    /** More than a plan needs besides its name and its starts. */
+    private static final int PLAN_BYTES = 220;
+
+    private final ShardLeader<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> leader;
+    private final WorkflowCatalog catalog;
+    private final BiConsumer<StoredStart, String> checkRoom;
+    private final Stalls stalls;
+    private final String subject;
+    private boolean running;
+    private boolean again;
+
+    private record Due(String name, ScheduleState.Definition definition, Progress progress) {}
+
+    ScheduleWorker(
+            ShardLeader<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> leader,
+            WorkflowCatalog catalog,
+            BiConsumer<StoredStart, String> checkRoom,
+            Stalls stalls) {
+        this.leader = leader;
+        this.catalog = catalog;
+        this.checkRoom = checkRoom;
+        this.stalls = stalls;
+        String name = "a stored schedule of " + leader.shard().name();
+        this.subject = name;
+        leader.onEnd(() -> stalls.clear(name));
+    }
+
+    @Override
+    public synchronized void notice(Object notice) {
+        again = true;
+        running = running || leader.start("muster-stored-schedules", this::run);
+    }
+
+    @Override
+    public void scan() {
+        if (leader.read(state -> state.due("", 1)).isEmpty()) {
+            stalls.clear(subject);
+        } else {
+            notice(ScheduleState.Notice.DUE);
+        }
+    }
+
+    private synchronized boolean takeRequest() {
+        running = again && leader.accepting();
+        again = false;
+        return running;
+    }
+
+    private void run() throws InterruptedException {
+        boolean ended = false;
+        try {
+            while (takeRequest()) {
+                planAll();
+            }
+            ended = true;
+        } finally {
+            if (!ended) {
+                synchronized (this) {
+                    running = false;
+                }
+            }
+        }
+    }
+
+    private void planAll() throws InterruptedException {
+        List<String> refusals = new ArrayList<>();
+        String after = "";
+        while (leader.accepting()) {
+            String from = after;
+            List<Due> batch = leader.read(state -> state.due(from, BATCH_MAX).stream()
+                    .map(name -> new Due(name, state.definition(name), state.progress(name)))
+                    .toList());
+            if (batch.isEmpty()) {
+                break;
+            }
+            after = fire(batch, refusals);
+        }
+        if (refusals.isEmpty() || !leader.active()) {
+            stalls.clear(subject);
+        } else {
+            stalls.failed(subject, refusals.getFirst());
+        }
+    }
+
+    /** Writes the plans of as many schedules as fit a command, and returns the name of the last. */
+    private String fire(List<Due> batch, List<String> refusals) throws InterruptedException {
+        List<Plan> plans = new ArrayList<>();
+        long room = leader.node().config().limits().commandSize() - 100L;
+        long started = 0;
+        String last = "";
+        for (Due due : batch) {
+            room -= PLAN_BYTES + due.name().getBytes(StandardCharsets.UTF_8).length + 9L * Planner.STARTS_MAX;
+            if (!plans.isEmpty() && (room < 0 || started > STARTED_BYTES_MAX)) {
+                break;
+            }
+            last = due.name();
+            try {
+                Plan plan = plan(due);
+                plans.add(plan);
+                started += (long) plan.starts().size()
+                        * due.definition().target().input().size();
+            } catch (MusterException | DateTimeException | IllegalArgumentException e) {
+                // The schedule stays due, so its occurrence is late and not lost.
+                refusals.add("'" + due.name() + "' cannot start: " + e.getMessage());
+            }
+        }
+        if (!plans.isEmpty()) {
+            leader.write(new ScheduleCommand.Fire(plans));
+            count(
+                    "started",
+                    plans.stream().mapToLong(plan -> plan.starts().size()).sum());
+            count("skipped", plans.stream().mapToLong(Plan::skipped).sum());
+        }
+        return last;
+    }
+
+    private void count(String outcome, long number) {
+        leader.node()
+                .telemetry()
+                .counter("muster_stored_schedule_occurrences_total{outcome=\"" + outcome + "\"}")
+                .add(number);
+    }
+
+    private Plan plan(Due due) {
+        StoredStart target = due.definition().target();
+        WorkflowType type = catalog.workflow(target.type());
+        Planner planner = new Planner(due.definition(), due.progress());
+        Plan plan = planner.plan(
+                due.name(),
+                type == null
+                        ? null
+                        : new Plan.Code(
+                                type.options().version(),
+                                type.options().retention().toMillis()));
+        plan.starts().forEach(time -> checkRoom.accept(target, ScheduleState.key(due.name(), time)));
+        if (planner.firstMissed() != 0) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0916 the stored schedule '" + due.name() + "' leaves out its occurrences from "
+                            + Instant.ofEpochMilli(planner.firstMissed()) + " that are later than its catch-up of "
+                            + Duration.ofMillis(due.definition().times().catchUp())
+                            + ": backfill them if they are needed");
+        }
+        return plan;
+    }
+}

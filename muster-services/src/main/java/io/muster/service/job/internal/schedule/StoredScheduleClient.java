@@ -1,0 +1,271 @@
+package io.muster.service.job.internal.schedule;
+
+import io.muster.Consistency;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Stalls;
+import io.muster.service.job.JobType;
+import io.muster.service.job.StoredSchedule;
+import io.muster.service.job.StoredScheduleStatus;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.job.internal.JobClient;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardModule;
+import io.muster.service.sharding.internal.ShardQuery;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.internal.StoredStart;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link StoredSchedules}. This class is thread-safe. */
+public final class StoredScheduleClient implements StoredSchedules {
+    /** What a schedule's name is hashed with, in the place of a type, to find its shard. Stored data depends on it. */
+    private static final String SHARD_TYPE = "muster schedule";
+
+    /** The key of an occurrence adds a time to the name. */
+    private static final int NAME_MAX = 200;
+
+    private static final String FEATURE = "a stored schedule";
+
+    private static final ShardQuery<String, ScheduleState.Row> FIND =
+            ShardQuery.of(ScheduleState.PART, "find", String.class, ScheduleState.Row.class, ScheduleState::row);
+    private static final ShardQuery<Page, Rows> PAGE = ShardQuery.of(
+            ScheduleState.PART,
+            "page",
+            Page.class,
+            Rows.class,
+            (state, page) -> new Rows(state.page(page.prefix(), page.after(), page.max())));
+    private static final ShardQuery<Boolean, Targets> TARGETS = ShardQuery.of(
+            ScheduleState.PART,
+            "targets",
+            Boolean.class,
+            Targets.class,
+            (state, none) -> new Targets(state.countsByTarget()));
+
+    private final PartClient<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> client;
+    private final WorkflowCatalog catalog;
+    private final JobClient jobs;
+    private final BiConsumer<StoredStart, String> checkRoom;
+
+    record Page(String prefix, String after, int max) {}
+
+    record Rows(List<ScheduleState.Row> rows) {}
+
+    record Targets(SortedMap<String, Long> counts) {}
+
+    /**
+     * Starts the stored schedules of a node.
+     *
+     * @param checkRoom throws unless the shard and the queue of a start with a key exist and have room
+     */
+    public StoredScheduleClient(
+            ShardModule shards,
+            WorkflowCatalog catalog,
+            JobClient jobs,
+            BiConsumer<StoredStart, String> checkRoom,
+            Stalls stalls) {
+        var parts = shards.client(ScheduleState.PART);
+        this.client = parts;
+        this.catalog = catalog;
+        this.jobs = jobs;
+        this.checkRoom = checkRoom;
+        List.of(FIND, PAGE, TARGETS).forEach(parts::serve);
+        parts.node()
+                .telemetry()
+                .gauge("muster_stored_schedules", () -> parts.layout().of(ShardId.DEFAULT_GROUP).stream()
+                        .mapToLong(shard -> parts.peek(shard, ScheduleState::size))
+                        .sum());
+        shards.lead(ScheduleState.PART, leader -> new ScheduleWorker(leader, catalog, checkRoom, stalls));
+    }
+
+    private ShardId shard(String name) {
+        if (Names.check("stored schedule", name).length() > NAME_MAX) {
+            throw new IllegalArgumentException("'" + Names.shown(name, 40)
+                    + "' is not a name for a stored schedule: use at most " + NAME_MAX + " characters");
+        }
+        ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, SHARD_TYPE, name);
+        client.requireLevel2(shard, FEATURE);
+        return shard;
+    }
+
+    @Override
+    public <A extends @Nullable Object> boolean put(
+            String name, StoredSchedule schedule, JobType<A> job, A argument, StartOptions options) {
+        return put(name, schedule, jobs.typeOf(job), argument, options);
+    }
+
+    @Override
+    public <I extends @Nullable Object> boolean put(
+            String name,
+            StoredSchedule schedule,
+            Class<? extends WorkflowCode<I, ?>> workflow,
+            I input,
+            StartOptions options) {
+        return put(name, schedule, catalog.require(workflow), input, options);
+    }
+
+    /** Creates or updates a schedule. The caller must know that the input has the type of the workflow or job. */
+    public boolean put(
+            String name, StoredSchedule schedule, WorkflowType type, @Nullable Object input, StartOptions options) {
+        ShardId shard = shard(name);
+        if (options.startAt().isPresent()
+                || options.deadline().isPresent()
+                || options.ifClosed() != StartOptions.IfClosed.KEEP) {
+            throw new IllegalArgumentException("the options of the stored schedule '" + name
+                    + "' have an instant or a rule for a closed key: give a delay or a deadline as a duration");
+        }
+        StoredStart start = jobs.starts().prepare(type, input, options.withAttribute("schedule", name));
+        // The occurrences do not belong to the trace of this call.
+        SortedMap<String, String> context = new TreeMap<>(start.context());
+        context.remove(CallContexts.TRACE_PARENT);
+        StoredStart target = new StoredStart(
+                start.type(),
+                start.version(),
+                start.retention(),
+                start.job(),
+                start.input(),
+                start.options(),
+                context,
+                0);
+        try {
+            checkRoom.accept(target, name);
+        } catch (OverloadedException fullNow) {
+            Driver.LOG.log(
+                    Level.DEBUG, () -> "the occurrences of '" + name + "' would wait now: " + fullNow.getMessage());
+        }
+        if (client.read(shard, Consistency.LOCAL, FIND, name) == null) {
+            client.checkRoom(shard, ScheduleState.weight(name, target));
+        }
+        return call(name, new ScheduleCommand.Put(name, Times.of(schedule), target)) == ScheduleCommand.Reply.CREATED;
+    }
+
+    private ScheduleCommand.Reply call(String name, ScheduleCommand command) {
+        ScheduleCommand.Reply reply = client.call(shard(name), command, client.options());
+        if (reply == ScheduleCommand.Reply.UNKNOWN && !(command instanceof ScheduleCommand.Delete)) {
+            throw new ServiceException(
+                    "MUSTER-0913",
+                    ServiceException.Reason.NOT_FOUND,
+                    "there is no stored schedule '" + name + "': create it with put");
+        }
+        if (reply == ScheduleCommand.Reply.BUSY) {
+            throw new ServiceException(
+                    "MUSTER-0917",
+                    ServiceException.Reason.CONFLICT,
+                    "the stored schedule '" + name + "' is backfilling another period: wait for that, or cancel it");
+        }
+        return reply;
+    }
+
+    @Override
+    public void reschedule(String name, StoredSchedule schedule) {
+        call(name, new ScheduleCommand.Put(name, Times.of(schedule), null));
+    }
+
+    @Override
+    public boolean delete(String name) {
+        return call(name, new ScheduleCommand.Delete(name)) == ScheduleCommand.Reply.OK;
+    }
+
+    @Override
+    public void pause(String name) {
+        call(name, new ScheduleCommand.Pause(name, true));
+    }
+
+    @Override
+    public void resume(String name) {
+        call(name, new ScheduleCommand.Pause(name, false));
+    }
+
+    @Override
+    public void backfill(String name, Instant from, Instant to) {
+        if (!from.isAfter(Instant.EPOCH)
+                || to.isBefore(from)
+                || from.isAfter(client.node().host().clock().instant())) {
+            throw new IllegalArgumentException(
+                    "a backfill from " + from + " to " + to + ": use a period that begins in the past, after 1970");
+        }
+        Instant latest = Instant.parse("9999-01-01T00:00:00Z");
+        call(
+                name,
+                new ScheduleCommand.Backfill(
+                        name,
+                        from.plusNanos(999_999).toEpochMilli(),
+                        (to.isAfter(latest) ? latest : to).toEpochMilli()));
+    }
+
+    @Override
+    public void cancelBackfill(String name) {
+        call(name, new ScheduleCommand.Backfill(name, 0, 0));
+    }
+
+    @Override
+    public Optional<StoredScheduleStatus> find(String name) {
+        return Optional.ofNullable(client.read(shard(name), Consistency.LINEARIZABLE, FIND, name))
+                .map(StoredScheduleClient::status);
+    }
+
+    @Override
+    public List<StoredScheduleStatus> list(String prefix, String after, int limit) {
+        if (limit < 1 || limit > 1000) {
+            throw new IllegalArgumentException("a page of " + limit + " schedules: use a limit of 1 to 1000");
+        }
+        return readAll(PAGE, new Page(prefix, after, limit))
+                .flatMap(page -> page.rows().stream())
+                .sorted(Comparator.comparing(ScheduleState.Row::name))
+                .limit(limit)
+                .map(StoredScheduleClient::status)
+                .toList();
+    }
+
+    /** Returns the number of schedules for each workflow and job. */
+    public Map<String, Long> countsByTarget() {
+        Map<String, Long> counts = new TreeMap<>();
+        readAll(TARGETS, true)
+                .forEach(targets -> targets.counts().forEach((type, count) -> counts.merge(type, count, Long::sum)));
+        return counts;
+    }
+
+    private <A, T> Stream<T> readAll(ShardQuery<A, T> query, A argument) {
+        return client.layout().of(ShardId.DEFAULT_GROUP).stream()
+                .map(shard -> Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, query, argument)));
+    }
+
+    private static StoredScheduleStatus status(ScheduleState.Row row) {
+        Progress progress = row.progress();
+        long next = progress.next() != 0
+                ? progress.next()
+                : row.times().next(row.times().rhythm(row.anchor()), progress.cursor());
+        return new StoredScheduleStatus(
+                row.name(),
+                row.times().schedule(),
+                row.target(),
+                progress.paused(),
+                time(progress.paused() || next == Times.NEVER ? 0 : next),
+                Optional.ofNullable(progress.running()).map(running -> ScheduleState.key(row.name(), running.time())),
+                time(progress.counts().last()),
+                progress.counts().started(),
+                progress.counts().skipped(),
+                Optional.ofNullable(progress.backfill()).flatMap(backfill -> time(backfill.to())));
+    }
+
+    private static Optional<Instant> time(long millis) {
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+}

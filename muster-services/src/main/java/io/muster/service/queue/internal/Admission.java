@@ -1,0 +1,24 @@
+package io.muster.service.queue.internal;
+
+/**
+ * What an execution has to do with a queue.
+ *
+ * @param claim its queue, and the key and priority that its activities and children inherit
+ * @param scope what holds the slot
+ */
+public record Admission(Claim claim, Scope scope) {
+    /** What holds the slot. */
+    public enum Scope {
+        /** The execution, from its beginning to its end, except while it is parked. */
+        EXECUTION,
+        /** Each attempt at its only activity. */
+        JOB,
+        /** An ancestor, if the claim names a queue. */
+        INHERITED
+    }
+
+    /** Returns whether the execution runs under a slot of a queue, so that its steps would wait for it in vain. */
+    public boolean covers(String queue) {
+        return scope != Scope.JOB && claim.queue().equals(queue);
+    }
+}

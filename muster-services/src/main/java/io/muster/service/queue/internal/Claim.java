@@ -1,0 +1,30 @@
+package io.muster.service.queue.internal;
+
+import io.muster.service.sharding.internal.ShardId;
+
+/**
+ * The place that some work asks for in a queue.
+ *
+ * @param queue the name of the queue; empty if the claim only passes its key and priority on
+ * @param home the number of the shard that grants the queue's slots
+ * @param key the queue key, or empty
+ * @param priority higher ones go first
+ */
+public record Claim(String queue, int home, String key, int priority) {
+    /** What a queue's name is hashed with, in the place of a type, to find its home. Stored data depends on it. */
+    public static final String HOME_TYPE = "muster queue";
+
+    /** Shares the texts, because a backlog has many claims with the same ones. */
+    public Claim {
+        queue = queue.intern();
+        key = key.intern();
+    }
+
+    Lane lane() {
+        return new Lane(queue, key);
+    }
+
+    ShardId homeShard() {
+        return new ShardId(ShardId.DEFAULT_GROUP, home);
+    }
+}

@@ -1,0 +1,105 @@
+package io.muster.service.queue.internal;
+
+import io.muster.service.queue.QueueLimits;
+import io.muster.service.queue.Rate;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the next ticket of one queue, in logarithmic time. It is derived from the rows of {@link QueueState}, and its
+ * content does not depend on the order in which they were added.
+ */
+final class Dispatcher {
+    private static final Comparator<Key> BY_TURN = Comparator.<Key, Integer>comparing(
+                    key -> key.waiting.first().priority(), Comparator.reverseOrder())
+            .thenComparingLong(key -> key.turn)
+            .thenComparing(key -> key.name);
+
+    private final Map<String, Key> keys = new HashMap<>();
+
+    /** The keys that have a waiting ticket and are within their own limits. */
+    private final TreeSet<Key> eligible = new TreeSet<>(BY_TURN);
+
+    /** The tickets that have a slot. */
+    final TreeSet<TicketId> holders = new TreeSet<>();
+
+    /** The rows of the permits that have not returned. */
+    final TreeSet<QueueState.Spent> spent = new TreeSet<>();
+
+    /** The permits of the whole queue that are granted, or have not returned. */
+    long permits;
+
+    private @Nullable QueueLimits limits;
+
+    /** The work of one queue key. */
+    static final class Key {
+        final String name;
+        final TreeSet<Place> waiting = new TreeSet<>();
+        long turn;
+        long running;
+        long permits;
+
+        Key(String name) {
+            this.name = name;
+        }
+
+        boolean hasTickets() {
+            return running > 0 || !waiting.isEmpty();
+        }
+    }
+
+    /** Changes what is known of a key. */
+    void change(String name, Consumer<Key> change) {
+        Key key = keys.computeIfAbsent(name, Key::new);
+        if (!key.waiting.isEmpty()) {
+            eligible.remove(key);
+        }
+        change.accept(key);
+        if (mayStart(key)) {
+            eligible.add(key);
+        } else if (!key.hasTickets() && key.turn == 0 && key.permits == 0) {
+            keys.remove(name);
+        }
+    }
+
+    private boolean mayStart(Key key) {
+        return limits != null
+                && !key.waiting.isEmpty()
+                && within(key.running, limits.keyConcurrency(), key.permits, limits.keyRate());
+    }
+
+    private static boolean within(long running, int concurrency, long permits, @Nullable Rate rate) {
+        return (concurrency == 0 || running < concurrency) && (rate == null || permits < rate.permits());
+    }
+
+    /** Sets the limits; without any, no ticket is chosen. */
+    void limit(@Nullable QueueLimits next) {
+        limits = next;
+        eligible.clear();
+        keys.values().stream().filter(this::mayStart).forEach(eligible::add);
+    }
+
+    /** Returns the ticket that gets the next slot, or null if there is no such ticket or no slot. */
+    @Nullable
+    TicketId next() {
+        boolean free = limits != null && within(holders.size(), limits.concurrency(), permits, limits.rate());
+        return free && !eligible.isEmpty() ? eligible.first().waiting.first().id() : null;
+    }
+
+    boolean hasTickets(String name) {
+        Key key = keys.get(name);
+        return key != null && key.hasTickets();
+    }
+
+    boolean hasTickets() {
+        return keys.values().stream().anyMatch(Key::hasTickets);
+    }
+
+    boolean isEmpty() {
+        return limits == null && keys.isEmpty() && spent.isEmpty();
+    }
+}

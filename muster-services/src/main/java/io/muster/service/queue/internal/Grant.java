@@ -1,0 +1,19 @@
+package io.muster.service.queue.internal;
+
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.sharding.internal.ShardId;
+import java.util.List;
+
+/**
+ * A slot for a ticket.
+ *
+ * @param id the ticket
+ * @param rated whether it counts against a rate, so that its holder must report when it has begun
+ */
+public record Grant(TicketId id, boolean rated) {
+    /** Sends grants to the part that has the tickets. It runs in apply. */
+    public interface Sender {
+        /** Sends the grants of the home shard of {@code context} to one shard. */
+        void send(PartContext<?> context, ShardId target, List<Grant> grants);
+    }
+}

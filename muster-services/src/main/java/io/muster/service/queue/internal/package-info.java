@@ -1,0 +1,9 @@
+/**
+ * Queues. Waiting work has a ticket in its own shard, and the home shard of its queue grants the slots.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.service.queue.internal;
+
+import org.jspecify.annotations.NullMarked;

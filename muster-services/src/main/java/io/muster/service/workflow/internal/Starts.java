@@ -1,0 +1,111 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.IdempotencyConflictException;
+import io.muster.ServiceException;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.workflow.StartOptions;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Starts executions of a known type: now, in bulk, or from a stored form. This class is thread-safe. */
+public final class Starts {
+    private final WorkflowCatalog catalog;
+    private final WorkflowEngine engine;
+
+    Starts(WorkflowCatalog catalog, WorkflowEngine engine) {
+        this.catalog = catalog;
+        this.engine = engine;
+    }
+
+    WorkflowEngine.Launch launch(StartOptions options, WorkflowEngine.@Nullable Message signal) {
+        return new WorkflowEngine.Launch(
+                Objects.requireNonNull(options, "options"),
+                catalog.contexts().capture(catalog.monitor().tracer()),
+                signal,
+                catalog.monitor().nextOrder(),
+                null);
+    }
+
+    /** Returns a key that no other call on any node returns. */
+    public String newKey() {
+        return UUID.nameUUIDFromBytes(catalog.monitor().newId().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /** Encodes a start, with the context of the calling thread. It needs no quorum. */
+    public StoredStart prepare(WorkflowType type, @Nullable Object input, StartOptions options) {
+        WorkflowThread.forbid("Workflows");
+        return StoredStart.of(type, type.encodeInput(input), launch(options, null));
+    }
+
+    WorkflowEngine.Launched start(WorkflowType type, String key, @Nullable Object input, StartOptions options) {
+        WorkflowThread.forbid("Workflows");
+        Names.check("workflow execution", key);
+        return start(type, key, type.encodeInput(input), launch(options, null));
+    }
+
+    private WorkflowEngine.Launched start(WorkflowType type, String key, Bytes input, WorkflowEngine.Launch launch) {
+        try {
+            return engine.start(type, key, input, launch);
+        } catch (ServiceException refused) {
+            if (refused.reason() != ServiceException.Reason.CONFLICT) {
+                throw refused;
+            }
+            return sameStart(type, key, input).orElseThrow(() -> refused);
+        }
+    }
+
+    /** Engines compare bytes, and those of an equal input change when its class gains a field. */
+    private Optional<WorkflowEngine.Launched> sameStart(WorkflowType type, String key, Bytes input) {
+        return engine.started(type.name(), key)
+                .filter(first -> type.sameInput(first.input(), input))
+                .map(first -> new WorkflowEngine.Launched(first.runId(), false));
+    }
+
+    /**
+     * Makes a stored start, once for each idempotency key. An external engine relies on the execution's key alone.
+     *
+     * @throws ServiceException with {@code UNAVAILABLE} if this node lacks the code
+     */
+    public void start(StoredStart stored, String key, String idempotencyKey) {
+        WorkflowType type = catalog.workflow(stored.type());
+        if (type == null) {
+            throw new ServiceException(
+                    "MUSTER-0912",
+                    ServiceException.Reason.UNAVAILABLE,
+                    "this node lacks the code of '" + stored.type() + "': deploy it under that name");
+        }
+        var launch = new WorkflowEngine.Launch(
+                stored.options().restored(), stored.context(), null, stored.order(), idempotencyKey);
+        try {
+            start(type, key, stored.input(), launch);
+        } catch (IdempotencyConflictException e) {
+            Driver.LOG.log(
+                    Level.DEBUG, () -> "a node with other code has already started " + stored.type() + "/" + key);
+        }
+    }
+
+    /** Starts many jobs of one type; see {@link WorkflowEngine#startAll}. */
+    public List<WorkflowEngine.Outcome> startAll(WorkflowType type, List<String> keys, List<StoredStart> starts) {
+        WorkflowThread.forbid("Jobs");
+        keys.forEach(key -> Names.check("job", key));
+        List<WorkflowEngine.Outcome> outcomes = new ArrayList<>(engine.startAll(keys, starts));
+        for (int i = 0; i < keys.size(); i++) {
+            if (outcomes.get(i) == WorkflowEngine.Outcome.CONFLICT
+                    && starts.get(i).options().ifClosed() != StartOptions.IfClosed.REFUSE
+                    && sameStart(type, keys.get(i), starts.get(i).input()).isPresent()) {
+                outcomes.set(i, WorkflowEngine.Outcome.EXISTS);
+            }
+        }
+        return outcomes;
+    }
+}

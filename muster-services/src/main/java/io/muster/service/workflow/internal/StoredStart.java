@@ -1,0 +1,86 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.StartOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * A start that is kept until it is due, without its key. Its form is stored.
+ *
+ * @param type the name of the workflow or job
+ * @param version the version of the code that has prepared it
+ * @param retention the retention that this code declares, in milliseconds
+ * @param job whether it is a job
+ * @param input the encoded input
+ * @param options the options, with the queue that this code declares
+ * @param context the values of the context carriers
+ * @param order its position among the waiting work of a queue, as a time in microseconds
+ */
+public record StoredStart(
+        String type,
+        int version,
+        long retention,
+        boolean job,
+        Bytes input,
+        Options options,
+        SortedMap<String, String> context,
+        long order) {
+    /** The stored form of {@link StartOptions}. Times are in milliseconds, and 0 stands for none. */
+    public record Options(
+            long delay,
+            long startAt,
+            long timeLimit,
+            long deadline,
+            SortedMap<String, String> attributes,
+            StartOptions.IfClosed ifClosed,
+            String queue,
+            String queueKey,
+            int priority) {
+        /** Returns the stored form of the options of a start, with the declared queue unless they name another. */
+        public static Options of(StartOptions options, WorkflowType type) {
+            return new Options(
+                    options.delay().plusNanos(999_999).toMillis(),
+                    options.startAt()
+                            .map(time -> time.plusNanos(999_999).toEpochMilli())
+                            .orElse(0L),
+                    options.timeLimit().map(Duration::toMillis).orElse(0L),
+                    options.deadline().map(Instant::toEpochMilli).orElse(0L),
+                    options.attributes(),
+                    options.ifClosed(),
+                    options.queue().isEmpty() ? type.options().queue() : options.queue(),
+                    options.queueKey(),
+                    options.priority());
+        }
+
+        StartOptions restored() {
+            StartOptions options = StartOptions.DEFAULT.withIfClosed(ifClosed).withPriority(priority);
+            options = startAt == 0
+                    ? options.withDelay(Duration.ofMillis(delay))
+                    : options.withStartAt(Instant.ofEpochMilli(startAt));
+            options = timeLimit == 0 ? options : options.withDeadline(Duration.ofMillis(timeLimit));
+            options = deadline == 0 ? options : options.withDeadline(Instant.ofEpochMilli(deadline));
+            options = queue.isEmpty() ? options : options.withQueue(queue);
+            options = queueKey.isEmpty() ? options : options.withQueueKey(queueKey);
+            for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+                options = options.withAttribute(attribute.getKey(), attribute.getValue());
+            }
+            return options;
+        }
+    }
+
+    /** Returns the stored form of a start. */
+    public static StoredStart of(WorkflowType type, Bytes input, WorkflowEngine.Launch launch) {
+        return new StoredStart(
+                type.name(),
+                type.options().version(),
+                type.options().retention().toMillis(),
+                type.job(),
+                input,
+                Options.of(launch.options(), type),
+                launch.context(),
+                launch.order());
+    }
+}

@@ -1,0 +1,280 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.CommandRejectedException;
+import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Waits;
+import io.muster.service.queue.internal.QueueClient;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.internal.Payloads;
+import io.muster.service.workflow.internal.StoredStart;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the starts of the built-in engine, after it has checked that their shards and queues have room. */
+final class JournalStarter {
+    private static final int BATCH_STARTS_MAX = 500;
+    private static final int BATCH_BYTES_MAX = 256 << 10;
+
+    /** More than a shard and a batch add to the commands in it. */
+    private static final int BATCH_OVERHEAD = 100;
+
+    private final JournalEngine engine;
+    private final PartClient<JournalState, JournalCommand, JournalReply> client;
+    private final SensitiveFields sensitive;
+    private final QueueClient queues;
+
+    /** Starts for one shard, and their positions in the caller's list. */
+    private static final class Batch {
+        final List<JournalCommand.Start> starts = new ArrayList<>();
+        final List<Integer> positions = new ArrayList<>();
+        int bytes;
+    }
+
+    JournalStarter(
+            JournalEngine engine,
+            PartClient<JournalState, JournalCommand, JournalReply> client,
+            SensitiveFields sensitive,
+            QueueClient queues) {
+        this.engine = engine;
+        this.client = client;
+        this.sensitive = sensitive;
+        this.queues = queues;
+    }
+
+    WorkflowEngine.Launched start(WorkflowType type, String name, Bytes input, WorkflowEngine.Launch launch) {
+        RunKey key = new RunKey(type.name(), name);
+        WorkflowEngine.Message signal = launch.signal();
+        StoredStart stored = StoredStart.of(type, input, launch);
+        if (signal != null
+                || !launch.options().isDefault()
+                || type.job()
+                || !stored.options().queue().isEmpty()) {
+            client.requireLevel2(
+                    engine.shard(key),
+                    signal != null ? "signalWithStart" : type.job() ? "a job" : "a start with options");
+        }
+        WorkflowEngine.Launched signalled = signal == null ? null : signalExisting(key, signal);
+        if (signalled != null) {
+            return signalled;
+        }
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, client.options().timeout());
+        while (true) {
+            WorkflowEngine.Launched launched = startOnce(key, stored, launch);
+            if (signal == null || launched.created()) {
+                return launched;
+            }
+            try {
+                String id = signal.idempotencyKey();
+                engine.signal(key.type(), name, signal.name(), signal.value(), id.isEmpty() ? null : id);
+                return launched;
+            } catch (ServiceException e) {
+                // The execution has closed since the start found it, so the rule for a closed one applies.
+                if (!isGone(e) || !Waits.left(host, deadline).isPositive()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * Offers a signal with a key to the present execution, before a start can replace it. A closed execution confirms
+     * a signal that it has taken earlier.
+     *
+     * @return null if no execution has the signal
+     */
+    private WorkflowEngine.@Nullable Launched signalExisting(RunKey key, WorkflowEngine.Message signal) {
+        Optional<WorkflowEngine.Snapshot> present =
+                signal.idempotencyKey().isEmpty() ? Optional.empty() : engine.find(key.type(), key.key());
+        if (present.isEmpty()) {
+            return null;
+        }
+        try {
+            engine.signal(key.type(), key.key(), signal.name(), signal.value(), signal.idempotencyKey());
+            return new WorkflowEngine.Launched(present.get().info().runId(), false);
+        } catch (ServiceException e) {
+            if (isGone(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isGone(ServiceException e) {
+        return e.reason() == ServiceException.Reason.CLOSED || e.reason() == ServiceException.Reason.NOT_FOUND;
+    }
+
+    /** Throws {@link OverloadedException} if a start has no room. A repetition of an earlier start needs none. */
+    void checkRoom(StoredStart start, String name) {
+        RunKey key = new RunKey(start.type(), name);
+        ShardId shard = engine.shard(key);
+        sensitive.reportTo(shard);
+        try {
+            engine.makeRoom(shard, start.input().size() + JournalEngine.ROW_BYTES);
+            if (!start.options().queue().isEmpty()) {
+                queues.checkRoom(start.options().queue(), waitsAtOnce(start) ? 1 : 0);
+            }
+        } catch (OverloadedException full) {
+            if (engine.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null) {
+                throw full;
+            }
+        }
+    }
+
+    private boolean waitsAtOnce(StoredStart start) {
+        return start.options().delay() == 0
+                && start.options().startAt() <= client.node().host().clock().millis();
+    }
+
+    /** Returns the command of a start. */
+    static JournalCommand.Start command(RunKey key, StoredStart start, JournalCommand.@Nullable Launch launch) {
+        long hash = ByteBuffer.wrap(Payloads.sha256(start.input().array())).getLong();
+        return new JournalCommand.Start(
+                key, new Origin.Spec(start.version(), start.retention(), start.input()), hash, null, launch);
+    }
+
+    private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
+        String queue = start.options().queue();
+        return JournalCommand.Launch.of(
+                start, queue.isEmpty() ? 0 : queues.home(queue).number(), signal, null, start.order());
+    }
+
+    private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
+        ShardId shard = engine.shard(key);
+        checkRoom(start, key.key());
+        // The context must not fail a start, so it is left out while an older member would drop it.
+        boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
+        boolean absent = !level2 && engine.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
+        String once = launch.idempotencyKey();
+        JournalReply reply = engine.call(
+                key,
+                shard,
+                command(key, start, level2 ? launch(start, launch.signal()) : null),
+                once == null ? client.options() : client.options().withIdempotencyKey(once));
+        UUID runId = Objects.requireNonNull(reply.runId());
+        engine.telemetry().linkStart(key, runId, level2 ? launch.context().get(CallContexts.TRACE_PARENT) : null);
+        return new WorkflowEngine.Launched(runId.toString(), reply.created() || absent);
+    }
+
+    List<WorkflowEngine.Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+        Map<ShardId, ArrayDeque<Batch>> batches = batches(keys, starts);
+        try {
+            checkRoom(batches, starts);
+        } catch (OverloadedException full) {
+            // The call may repeat one that has filled the queue, and then only its other starts need room.
+            List<Integer> absent = IntStream.range(0, keys.size())
+                    .filter(i -> {
+                        RunKey key = new RunKey(starts.get(i).type(), keys.get(i));
+                        return engine.read(engine.shard(key), Consistency.LOCAL, JournalQueries.FIND, key) == null;
+                    })
+                    .boxed()
+                    .toList();
+            List<StoredStart> rest = absent.stream().map(starts::get).toList();
+            checkRoom(batches(absent.stream().map(keys::get).toList(), rest), rest);
+        }
+        List<WorkflowEngine.Outcome> outcomes =
+                new ArrayList<>(Collections.nCopies(keys.size(), WorkflowEngine.Outcome.CREATED));
+        while (!batches.isEmpty()) {
+            Map<Batch, CompletableFuture<JournalReply>> replies = new LinkedHashMap<>();
+            batches.forEach((shard, left) -> {
+                Batch batch = left.removeFirst();
+                replies.put(batch, client.submit(shard, new JournalCommand.StartAll(batch.starts), client.options()));
+            });
+            batches.values().removeIf(ArrayDeque::isEmpty);
+            replies.forEach((batch, reply) -> {
+                byte[] codes = Objects.requireNonNull(await(reply).outcomes()).array();
+                for (int i = 0; i < codes.length; i++) {
+                    outcomes.set(batch.positions.get(i), JournalReply.OUTCOMES.get(codes[i]));
+                }
+            });
+        }
+        return outcomes;
+    }
+
+    private JournalReply await(CompletableFuture<JournalReply> reply) {
+        try {
+            // The write has its own deadline.
+            if (Waits.doneUninterruptibly(
+                    client.node().host(), reply, client.options().timeout().plusMinutes(1))) {
+                return Waits.result(reply);
+            }
+        } catch (MusterException e) {
+            throw partlyStarted(e.getMessage());
+        }
+        throw partlyStarted("a shard has not answered");
+    }
+
+    private static ServiceException partlyStarted(String reason) {
+        return new ServiceException(
+                "MUSTER-0918",
+                ServiceException.Reason.UNKNOWN,
+                "only some of the jobs may be enqueued; repeat the call if they have keys. The cause is: " + reason);
+    }
+
+    private Map<ShardId, ArrayDeque<Batch>> batches(List<String> keys, List<StoredStart> starts) {
+        int commandSize = client.node().config().limits().commandSize();
+        int limit = Math.min(BATCH_BYTES_MAX, commandSize - BATCH_OVERHEAD);
+        Map<ShardId, ArrayDeque<Batch>> batches = new TreeMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            StoredStart stored = starts.get(i);
+            RunKey key = new RunKey(stored.type(), keys.get(i));
+            JournalCommand.Start start = command(key, stored, launch(stored, null));
+            int size = client.size(start);
+            if (size + BATCH_OVERHEAD > commandSize) {
+                throw new CommandRejectedException(
+                        CommandRejectedException.Reason.TOO_LARGE,
+                        "the start of " + key + " needs " + size + " bytes, and muster.limits.command-size is "
+                                + commandSize + ": pass less, or raise that limit",
+                        null);
+            }
+            ArrayDeque<Batch> ofShard = batches.computeIfAbsent(engine.shard(key), shard -> new ArrayDeque<>());
+            if (ofShard.isEmpty()
+                    || ofShard.getLast().starts.size() == BATCH_STARTS_MAX
+                    || ofShard.getLast().bytes + size > limit) {
+                ofShard.add(new Batch());
+            }
+            ofShard.getLast().starts.add(start);
+            ofShard.getLast().positions.add(i);
+            ofShard.getLast().bytes += size;
+        }
+        return batches;
+    }
+
+    private void checkRoom(Map<ShardId, ArrayDeque<Batch>> batches, List<StoredStart> starts) {
+        batches.forEach((shard, ofShard) -> {
+            client.requireLevel2(shard, "a job");
+            sensitive.reportTo(shard);
+            engine.makeRoom(
+                    shard,
+                    ofShard.stream()
+                            .flatMap(batch -> batch.starts.stream())
+                            .mapToLong(start -> start.spec().input().size() + JournalEngine.ROW_BYTES)
+                            .sum());
+        });
+        Map<String, Integer> waiting = new TreeMap<>();
+        starts.forEach(start -> waiting.merge(start.options().queue(), waitsAtOnce(start) ? 1 : 0, Integer::sum));
+        waiting.remove("");
+        waiting.forEach(queues::checkRoom);
+    }
+}

@@ -1,0 +1,144 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.queue.internal.Admission;
+import io.muster.service.queue.internal.Claim;
+import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowState;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the queue tickets of one execution in step with its row, during apply. */
+record RunTickets(RunEdit run) {
+    /** The step of the ticket that an execution holds for itself, in the place of a slot. */
+    static final int EXECUTION = -1;
+
+    private TicketTable table() {
+        return run.tables.tickets;
+    }
+
+    private @Nullable Admission admission() {
+        return run.extras.given().admission();
+    }
+
+    private TicketTable.@Nullable Ticket find(int step) {
+        return table().find(run.origin.serial(), step);
+    }
+
+    void release(int step) {
+        table().release(run.origin.serial(), step, run.context);
+    }
+
+    /** Lets an execution whose delay has ended wait for its first slot, before any of its code runs. */
+    void awaitFirstSlot(long order) {
+        Admission admission = admission();
+        if (admission != null
+                && admission.scope() != Admission.Scope.INHERITED
+                && !admission.claim().queue().isEmpty()) {
+            int step = admission.scope() == Admission.Scope.JOB ? 0 : EXECUTION;
+            table().request(run.origin.serial(), step, admission.claim(), order, run.context);
+            run.state = WorkflowState.WAITING;
+            run.wake = false;
+        }
+    }
+
+    /** Returns whether the execution waits for a slot, and has made no step. */
+    boolean awaitsFirstSlot() {
+        return run.length == 0
+                && run.state == WorkflowState.WAITING
+                && table().of(run.origin.serial()).stream().anyMatch(ticket -> !ticket.granted());
+    }
+
+    /** Returns a claim with the key and the priority of the execution. Only a command of the leader may call it. */
+    private Claim claim(String queue) {
+        Admission own = admission();
+        int home = run.context.locate(Claim.HOME_TYPE, queue).number();
+        return own == null
+                ? new Claim(queue, home, "", 0)
+                : new Claim(queue, home, own.claim().key(), own.claim().priority());
+    }
+
+    /** Returns what a child has to do with queues, given the one that its workflow declares. */
+    @Nullable
+    Admission forChild(@Nullable String queue) {
+        Admission own = admission();
+        if (queue != null && (own == null || !own.covers(queue))) {
+            return new Admission(claim(queue), Admission.Scope.EXECUTION);
+        }
+        return own == null ? null : new Admission(own.claim(), Admission.Scope.INHERITED);
+    }
+
+    /** Lets an attempt wait. One whose rated slot an earlier leader has used keeps its place in the queue. */
+    void enqueue(JournalCommand.Enqueue step) {
+        int slot = step.slot();
+        Slot row = run.slot(slot);
+        if (row == null) {
+            row = run.pending(HistoryEntry.Kind.ACTIVITY, step.name(), Bytes.EMPTY, step.arguments(), 0)
+                    .traced(new StepTrace(0, null, run.extras.roundOf(slot), null));
+        } else if (row.done()) {
+            return;
+        }
+        TicketTable.Ticket used = find(slot);
+        release(slot);
+        run.move(slot, doubted(row, used), Slot.Phase.BACKOFF, Bytes.EMPTY, row.fault());
+        table().request(
+                        run.origin.serial(),
+                        slot,
+                        claim(step.queue()),
+                        used == null ? run.now * 1000 : used.order(),
+                        run.context);
+    }
+
+    private Slot doubted(Slot row, TicketTable.@Nullable Ticket ticket) {
+        return ticket != null && ticket.granted() && ticket.token() != run.context.token()
+                ? row.marked(Slot.Mark.IN_DOUBT)
+                : row;
+    }
+
+    /** Prepares the step of a ticket that has got its slot, and returns whether it is an activity with a row. */
+    boolean granted(int step) {
+        Slot row = run.slot(step);
+        if (row != null) {
+            run.put(step, row.traced(run.traceOf(step, row).waited(run.now - row.time())));
+        }
+        return row != null;
+    }
+
+    /** Gives up the tickets of all activities. The next replay asks for them again. */
+    void releaseSteps() {
+        for (TicketTable.Ticket ticket : table().of(run.origin.serial())) {
+            int slot = ticket.id().step();
+            Slot row = run.slot(slot);
+            if (slot != EXECUTION) {
+                release(slot);
+            }
+            if (row != null && !row.done()) {
+                run.move(slot, doubted(row, ticket), Slot.Phase.DUE, Bytes.EMPTY, row.fault());
+                run.await = run.await != null && run.await.slot() == slot ? null : run.await;
+            }
+        }
+    }
+
+    /** Releases the slots of a run that has stopped, and holds back one that must have a slot to go on. */
+    void settle(long serialBefore) {
+        if (serialBefore != run.origin.serial() || run.state.closed()) {
+            table().of(serialBefore)
+                    .forEach(ticket -> table().release(serialBefore, ticket.id().step(), run.context));
+        }
+        Admission admission = admission();
+        if (run.state == WorkflowState.PARKED) {
+            releaseSteps();
+            release(EXECUTION);
+        } else if (run.state == WorkflowState.RUNNING
+                && admission != null
+                && admission.scope() == Admission.Scope.EXECUTION) {
+            TicketTable.Ticket ticket = find(EXECUTION);
+            if (ticket == null) {
+                awaitFirstSlot(run.now * 1000);
+            } else if (!ticket.granted()) {
+                run.state = WorkflowState.WAITING;
+                run.wake = false;
+            }
+        }
+    }
+}
