@@ -59,4 +59,8 @@ public @interface Activity {
     /** {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} */
     @Nonbinding
     boolean sql() default false;
+
+    /** {@return the queue in which each attempt holds a slot; by default there is none} */
+    @Nonbinding
+    String queue() default "";
 }

@@ -24,4 +24,7 @@ public @interface Workflow {
 
     /** {@return how long a closed execution is kept, such as {@code 7d}; {@code ${key:default}} is replaced} */
     String retention() default "24h";
+
+    /** {@return the queue in which each execution holds a slot from its beginning to its end; by default none} */
+    String queue() default "";
 }

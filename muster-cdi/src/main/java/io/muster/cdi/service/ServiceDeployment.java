@@ -46,6 +46,7 @@ public final class ServiceDeployment {
         bindings.add(new TaskBinding());
         bindings.add(new AdoptionBinding());
         bindings.add(new WorkflowBinding());
+        bindings.add(new JobBinding());
         return bindings;
     }
 

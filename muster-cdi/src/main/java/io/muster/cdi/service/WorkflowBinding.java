@@ -29,7 +29,6 @@ import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -163,7 +162,8 @@ final class WorkflowBinding implements ServiceBinding {
             WorkflowOptions options = new WorkflowOptions(
                     annotation.name().isEmpty() ? bean.getSimpleName() : annotation.name(),
                     annotation.version(),
-                    duration("retention", annotation.retention(), inspection));
+                    AttemptOptions.duration("retention", annotation.retention(), inspection),
+                    AttemptOptions.queue(annotation.queue(), inspection));
             trial.add(bean, options, replay -> new Ending.Parked("", null, -1));
             workflows.put(bean, options);
         } catch (IllegalArgumentException e) {
@@ -192,31 +192,11 @@ final class WorkflowBinding implements ServiceBinding {
         }
         try {
             String name = annotation.name().isEmpty() ? where : annotation.name();
-            ActivityOptions options = new ActivityOptions(
-                    annotation.retries(),
-                    annotation.backoff(),
-                    duration("delay", annotation.delay(), inspection),
-                    duration("timeout", annotation.timeout(), inspection),
-                    annotation.sql(),
-                    new ActivityOptions.Limits(
-                            duration("maxDelay", annotation.maxDelay(), inspection),
-                            annotation.jitter(),
-                            List.of(annotation.noRetryOn()),
-                            annotation.totalTimeout().isEmpty()
-                                    ? Duration.ZERO
-                                    : duration("totalTimeout", annotation.totalTimeout(), inspection)));
+            ActivityOptions options = AttemptOptions.of(annotation, inspection);
             trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
             problems.error(1672, where, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static Duration duration(String attribute, String text, Inspection inspection) {
-        try {
-            return MusterConfig.duration(inspection.expand(text));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(attribute + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.muster.cdi.service;
 
+import io.muster.service.job.Jobs;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.queue.Queues;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.CurrentActivity;
@@ -7,7 +10,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Produces;
 
-/** Produces the beans for workflows. Their proxies can be injected before the node has started. */
+/** Produces the beans for workflows and jobs. Their proxies can be injected before the node has started. */
 @Dependent
 public class WorkflowProducers {
     /** Called by the container. */
@@ -17,6 +20,24 @@ public class WorkflowProducers {
     @ApplicationScoped
     static Workflows workflows(ServiceRuntime runtime) {
         return runtime.services().workflows();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Jobs jobs(ServiceRuntime runtime) {
+        return runtime.services().jobs();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Queues queues(ServiceRuntime runtime) {
+        return runtime.services().queues();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static StoredSchedules storedSchedules(ServiceRuntime runtime) {
+        return runtime.services().storedSchedules();
     }
 
     @Produces

@@ -1,0 +1,78 @@
+package io.muster.cdi.service;
+
+import io.muster.MusterConfig;
+import io.muster.cdi.Activity;
+import io.muster.cdi.Job;
+import io.muster.service.internal.Names;
+import io.muster.service.queue.internal.QueueConfig;
+import io.muster.service.workflow.ActivityOptions;
+import java.time.Duration;
+import java.util.List;
+
+/** Reads how the attempts at an activity or a job run. A wrong value causes an {@link IllegalArgumentException}. */
+final class AttemptOptions {
+    private AttemptOptions() {}
+
+    static ActivityOptions of(Activity declared, Inspection inspection) {
+        return new ActivityOptions(
+                declared.retries(),
+                declared.backoff(),
+                duration("delay", declared.delay(), inspection),
+                duration("timeout", declared.timeout(), inspection),
+                declared.sql(),
+                limits(
+                        declared.maxDelay(),
+                        declared.jitter(),
+                        declared.noRetryOn(),
+                        declared.totalTimeout(),
+                        inspection),
+                queue(declared.queue(), inspection));
+    }
+
+    static ActivityOptions of(Job declared, Inspection inspection) {
+        return new ActivityOptions(
+                declared.retries(),
+                declared.backoff(),
+                duration("delay", declared.delay(), inspection),
+                duration("timeout", declared.timeout(), inspection),
+                declared.sql(),
+                limits(
+                        declared.maxDelay(),
+                        declared.jitter(),
+                        declared.noRetryOn(),
+                        declared.totalTimeout(),
+                        inspection),
+                queue(declared.queue(), inspection));
+    }
+
+    private static ActivityOptions.Limits limits(
+            String maxDelay,
+            double jitter,
+            Class<? extends Throwable>[] noRetryOn,
+            String totalTimeout,
+            Inspection inspection) {
+        return new ActivityOptions.Limits(
+                duration("maxDelay", maxDelay, inspection),
+                jitter,
+                List.of(noRetryOn),
+                totalTimeout.isEmpty() ? Duration.ZERO : duration("totalTimeout", totalTimeout, inspection));
+    }
+
+    static Duration duration(String attribute, String text, Inspection inspection) {
+        try {
+            return MusterConfig.duration(inspection.expand(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(attribute + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the name of a configured queue, or the empty string. A misspelled name must not escape its limits. */
+    static String queue(String text, Inspection inspection) {
+        String name = inspection.expand(text);
+        if (!name.isEmpty() && !QueueConfig.declares(inspection.config(), Names.checkQueue(name))) {
+            throw new IllegalArgumentException("names the queue '" + name
+                    + "', which is not configured. Set muster.queue." + name + ".concurrency, .rate or .capacity");
+        }
+        return name;
+    }
+}

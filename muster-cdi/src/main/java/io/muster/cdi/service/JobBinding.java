@@ -1,0 +1,112 @@
+package io.muster.cdi.service;
+
+import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Job;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Workflow;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.job.JobOptions;
+import io.muster.service.job.Jobs;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.job.internal.JobClient;
+import io.muster.service.queue.Queues;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import jakarta.enterprise.inject.spi.Bean;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, checks and registers {@link Job} methods. */
+final class JobBinding implements ServiceBinding {
+    private static final Set<Class<?>> INJECTED = Set.of(Jobs.class, Queues.class, StoredSchedules.class);
+
+    /** Applies the checks of the registration at deployment. Its code is never called. */
+    private final WorkflowCatalog trial = new WorkflowCatalog();
+
+    private final List<Found> jobs = new ArrayList<>();
+
+    private record Found(Class<?> bean, Method method, JobOptions options) {}
+
+    @Override
+    public void inspect(InjectionSite site, Inspection inspection) {
+        if (INJECTED.contains(site.rawType())) {
+            inspection.enable(Service.WORKFLOWS);
+        }
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        List<Method> methods = Inspection.methods(bean);
+        for (Method method : methods) {
+            Job job = method.getAnnotation(Job.class);
+            if (job != null) {
+                inspection.enable(Service.WORKFLOWS);
+                String where = bean.getSimpleName() + "." + method.getName();
+                String problem = problem(bean, method, methods);
+                if (problem != null) {
+                    inspection.problems().error(1676, where, problem);
+                } else {
+                    add(bean, method, job, inspection);
+                }
+            }
+        }
+    }
+
+    private static @Nullable String problem(Class<?> bean, Method method, List<Method> all) {
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) != 0) {
+            return "is a job that is private, protected or static. Make it a public or package-private instance method";
+        }
+        if (bean.isAnnotationPresent(Workflow.class)
+                || bean.isAnnotationPresent(Replicated.class)
+                || bean.isAnnotationPresent(ClusterEntity.class)) {
+            return "is a job in a workflow, an entity or a replicated bean. Move it to another bean";
+        }
+        boolean overloaded = all.stream()
+                .anyMatch(other -> other.getName().equals(method.getName())
+                        && !Inspection.parameters(bean, other).equals(Inspection.parameters(bean, method)));
+        return overloaded
+                ? "is an overloaded job, so a method reference does not identify it. Give it a name of its own"
+                : null;
+    }
+
+    private void add(Class<?> bean, Method method, Job job, Inspection inspection) {
+        if (job.sql()) {
+            SqlBinding.check(bean, method, 1674, inspection);
+        }
+        try {
+            JobOptions options = new JobOptions(
+                    job.name(),
+                    AttemptOptions.duration("retention", job.retention(), inspection),
+                    AttemptOptions.of(job, inspection));
+            var unused = JobClient.add(trial, bean, method, options, arguments -> null);
+            jobs.add(new Found(bean, method, options));
+        } catch (IllegalArgumentException e) {
+            inspection
+                    .problems()
+                    .error(1677, bean.getSimpleName() + "." + method.getName(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess beans) {
+        for (Found found : jobs) {
+            found.method().setAccessible(true);
+            ((JobClient) services.jobs())
+                    .declare(
+                            found.bean(),
+                            found.method(),
+                            found.options(),
+                            body(beans.find(found.bean()), found.method(), beans));
+        }
+    }
+
+    private static <B> ActivityType.Body body(Bean<B> bean, Method method, BeanAccess beans) {
+        return arguments ->
+                beans.<B, @Nullable Object>use(bean, target -> BeanAccess.invoke(method, target, arguments));
+    }
+}
