@@ -45,7 +45,7 @@ final class MixedCluster implements AutoCloseable {
 
     MixedCluster(long seed, Shape shape, List<Workload> workloads) {
         this.shape = shape;
-        Map<String, String> keys = Map.of(
+        Map<String, String> keys = new TreeMap<>(Map.of(
                 "muster.election-timeout", "1s",
                 "muster.heartbeat-interval", "250ms",
                 "muster.shards", "2",
@@ -56,7 +56,8 @@ final class MixedCluster implements AutoCloseable {
                 "muster.snapshot.entries", "40",
                 "muster.compaction.retain-entries", "5",
                 "muster.limits.command-size", "64KiB",
-                "muster.log.segment-size", "512KiB");
+                "muster.log.segment-size", "512KiB"));
+        keys.putAll(QueueWorkload.CONFIGURATION);
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(shape.nodes())

@@ -51,6 +51,8 @@ final class MixedRun {
                 new WorkflowWorkload(keys, tally),
                 new RepairWorkload(keys, tally),
                 new BatchWorkload(keys, tally),
+                new QueueWorkload(tally),
+                new StoredScheduleWorkload(tally),
                 new TopicWorkload(tally),
                 new ChangeStreamWorkload(keys, tally),
                 new LockWorkload(tally),
@@ -109,6 +111,7 @@ final class MixedRun {
     }
 
     private void submit() {
+        workloads.forEach(workload -> workload.observe(cluster));
         clients.submit(workloads.get(random.nextInt(workloads.size())));
         clients.tick();
     }

@@ -26,6 +26,9 @@ interface Workload {
     /** Registers code, after each start of a node. */
     default void install(Services services) {}
 
+    /** Looks at the cluster from outside, before the first request and then at each step of the load. */
+    default void observe(MixedCluster cluster) {}
+
     /** Returns the next request. Only this method may use {@code random}. */
     Request next(String id, SplittableRandom random);
 

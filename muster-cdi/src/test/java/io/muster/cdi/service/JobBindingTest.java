@@ -1,0 +1,83 @@
+package io.muster.cdi.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.muster.service.workflow.ActivityContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import java.io.IOException;
+import jakarta.inject.Inject;
+import io.muster.cdi.Job;
+import io.muster.service.job.Jobs;
+import java.util.List;
+import io.muster.testing.MusterTest;
+import io.muster.service.queue.Queues;
+import jakarta.enterprise.context.RequestScoped;
+import io.muster.testing.Sim;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.job.StoredSchedule;
+import io.muster.service.job.StoredSchedules;
+import org.junit.jupiter.api.Test;
+@MusterTest(
+        beans = {JobBindingTest.Mailer.class, JobBindingTest.Outgoing.class},
+        config = {"muster.shards=2", "muster.queue.mail.concurrency=1"})
+class JobBindingTest {
+    record Mail(String to) {}
+
+    @RequestScoped
+    static class Outgoing {
+        private int count;
+
+        int next() {
+            return ++count;
+        }
+    }
+
+    @ApplicationScoped
+    static class Mailer {
+        private final List<String> sent = new CopyOnWriteArrayList<>();
+
+        @Inject
+        Outgoing outgoing;
+
+        @Inject
+        ActivityContext attempt;
+
+        @Job(queue = "mail", retries = 1)
+        void send(Mail mail) throws IOException {
+            if (attempt.attempt() == 1) {
+                throw new IOException("the server is busy");
+            }
+            sent.add(mail.to() + outgoing.next());
+        }
+
+        @Job(name = "count")
+        long count(long number) {
+            sent.add("number " + number);
+            return number;
+        }
+
+        List<String> sent() {
+            return sent;
+        }
+    }
+
+    private static List<String> sent(Sim sim) {
+        return sim.nodes().stream().flatMap(node -> sim.bean(node, Mailer.class).sent().stream()).sorted().toList();
+    }
+
+    @Test
+    void jobsRunInARequestContextAndAStoredScheduleOutlastsARestart(Sim sim) {
+        Jobs jobs = sim.bean("n1", Jobs.class);
+        jobs.of(Mailer::send).enqueueAll(List.of(new Mail("ann"), new Mail("bob")));
+        StoredSchedule hourly = StoredSchedule.every(Duration.ofHours(1));
+        sim.bean("n1", StoredSchedules.class).put("hourly", hourly, jobs.of(Mailer::count), 7L, StartOptions.DEFAULT);
+        sim.advance(Duration.ofSeconds(5));
+        assertEquals(List.of("ann1", "bob1"), sent(sim));
+        assertEquals(1, sim.bean("n2", Queues.class).status("mail").limits().orElseThrow().concurrency());
+        sim.restartAll();
+        sim.jump(Duration.ofHours(1));
+        sim.advance(Duration.ofSeconds(20));
+        assertEquals(List.of("number 7"), sent(sim));
+    }
+}

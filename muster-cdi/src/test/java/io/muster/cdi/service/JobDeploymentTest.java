@@ -1,0 +1,48 @@
+package io.muster.cdi.service;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import io.muster.cdi.Activity;
+import jakarta.enterprise.context.ApplicationScoped;
+import io.muster.cdi.Container;
+import io.muster.cdi.Job;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+class JobDeploymentTest {
+    @ApplicationScoped
+    static class Chores {
+        @Job
+        static void shared() {}
+
+        @Job
+        void pair(String one, String other) {}
+
+        @Job
+        void twin(String text) {}
+
+        void twin(int number) {}
+
+        @Job(queue = "mial")
+        void misspelled() {}
+
+        @Job
+        void opaque(Object value) {}
+
+        @Activity(queue = "partner")
+        void call() {}
+    }
+
+    @Test
+    void reportsAllMistakesWithTheirMethods() {
+        String message = assertThrows(RuntimeException.class, () -> Container.of(Chores.class)).getMessage();
+        for (String expected : List.of(
+                "1676 Chores.shared: is a job that is private, protected or static",
+                "1676 Chores.twin: is an overloaded job",
+                "1677 Chores.pair: has 2 parameters",
+                "1677 Chores.misspelled: names the queue 'mial', which is not configured. Set muster.queue.mial.",
+                "1677 Chores.opaque: ",
+                "1672 Chores.call: names the queue 'partner'")) {
+            assertTrue(message.contains(expected), expected + " in " + message);
+        }
+    }
+}
