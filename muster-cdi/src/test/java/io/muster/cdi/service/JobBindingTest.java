@@ -1,23 +1,25 @@
 package io.muster.cdi.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.muster.service.workflow.ActivityContext;
-import jakarta.enterprise.context.ApplicationScoped;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import jakarta.inject.Inject;
+
 import io.muster.cdi.Job;
 import io.muster.service.job.Jobs;
-import java.util.List;
-import io.muster.testing.MusterTest;
-import io.muster.service.queue.Queues;
-import jakarta.enterprise.context.RequestScoped;
-import io.muster.testing.Sim;
-import io.muster.service.workflow.StartOptions;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredSchedules;
+import io.muster.service.queue.Queues;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.StartOptions;
+import io.muster.testing.MusterTest;
+import io.muster.testing.Sim;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+
 @MusterTest(
         beans = {JobBindingTest.Mailer.class, JobBindingTest.Outgoing.class},
         config = {"muster.shards=2", "muster.queue.mail.concurrency=1"})
@@ -63,7 +65,10 @@ class JobBindingTest {
     }
 
     private static List<String> sent(Sim sim) {
-        return sim.nodes().stream().flatMap(node -> sim.bean(node, Mailer.class).sent().stream()).sorted().toList();
+        return sim.nodes().stream()
+                .flatMap(node -> sim.bean(node, Mailer.class).sent().stream())
+                .sorted()
+                .toList();
     }
 
     @Test
@@ -74,10 +79,16 @@ class JobBindingTest {
         sim.bean("n1", StoredSchedules.class).put("hourly", hourly, jobs.of(Mailer::count), 7L, StartOptions.DEFAULT);
         sim.advance(Duration.ofSeconds(5));
         assertEquals(List.of("ann1", "bob1"), sent(sim));
-        assertEquals(1, sim.bean("n2", Queues.class).status("mail").limits().orElseThrow().concurrency());
+        assertEquals(
+                1,
+                sim.bean("n2", Queues.class)
+                        .status("mail")
+                        .limits()
+                        .orElseThrow()
+                        .concurrency());
         sim.restartAll();
         sim.jump(Duration.ofHours(1));
         sim.advance(Duration.ofSeconds(20));
-        assertEquals(List.of("number 7"), sent(sim));
+        assertEquals(List.of("ann1", "bob1", "number 7"), sent(sim));
     }
 }

@@ -1,13 +1,15 @@
 package io.muster.cdi.service;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.muster.cdi.Activity;
-import jakarta.enterprise.context.ApplicationScoped;
 import io.muster.cdi.Container;
 import io.muster.cdi.Job;
+import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+
 class JobDeploymentTest {
     @ApplicationScoped
     static class Chores {
@@ -34,7 +36,8 @@ class JobDeploymentTest {
 
     @Test
     void reportsAllMistakesWithTheirMethods() {
-        String message = assertThrows(RuntimeException.class, () -> Container.of(Chores.class)).getMessage();
+        String message = assertThrows(RuntimeException.class, () -> Container.of(Chores.class))
+                .getMessage();
         for (String expected : List.of(
                 "1676 Chores.shared: is a job that is private, protected or static",
                 "1676 Chores.twin: is an overloaded job",

@@ -1,26 +1,27 @@
 package io.muster.service.job;
 
-import io.muster.service.workflow.ActivityContext;
-import io.muster.service.workflow.ActivityOptions;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.Task;
-import java.util.TreeMap;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowState;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+
 /** Three simulated nodes with one job, which records its attempts, and two workflows. */
 abstract class JobFixture {
     static final Duration SECOND = Duration.ofSeconds(1);
@@ -49,7 +50,13 @@ abstract class JobFixture {
         public void call(Work work) throws Exception {
             ActivityContext context = services.workflowRegistry().activityContext();
             running.removeIf(other -> !cluster.sim().isRunning(other.node()));
-            Start start = new Start(work.name(), context.workflowKey(), services.node().id(), cluster.sim().now(), context.attempt(), running.size());
+            Start start = new Start(
+                    work.name(),
+                    context.workflowKey(),
+                    services.node().id(),
+                    cluster.sim().now(),
+                    context.attempt(),
+                    running.size());
             starts.add(start);
             running.add(start);
             try {
@@ -75,7 +82,10 @@ abstract class JobFixture {
         public Integer run(List<Work> items, WorkflowContext wf) {
             wf.compensate(() -> wf.status("compensated"));
             items.getFirst();
-            items.stream().map(item -> wf.start(() -> partner.call(item))).toList().forEach(Task::join);
+            items.stream()
+                    .map(item -> wf.start(() -> partner.call(item)))
+                    .toList()
+                    .forEach(Task::join);
             return items.size();
         }
     }
@@ -103,11 +113,13 @@ abstract class JobFixture {
 
     private void deploy(Services services) {
         Worker worker = new Worker(services);
-        services.jobs().register(worker, "call", JobOptions.DEFAULT.withName(jobName).withAttempts(attempts));
+        services.jobs()
+                .register(worker, "call", JobOptions.DEFAULT.withName(jobName).withAttempts(attempts));
         services.jobs().register(worker, "sweep", JobOptions.DEFAULT.withAttempts(attempts));
         WorkflowRegistry registry = services.workflowRegistry();
         Partner partner = registry.activities(Partner.class, worker, method -> partnerCalls);
-        registry.register(FanOut.class, WorkflowOptions.named("fan-out").withQueue(workflowQueue), () -> new FanOut(partner));
+        registry.register(
+                FanOut.class, WorkflowOptions.named("fan-out").withQueue(workflowQueue), () -> new FanOut(partner));
         registry.register(Parent.class, WorkflowOptions.named("parent").withQueue(workflowQueue), Parent::new);
     }
 
@@ -144,7 +156,9 @@ abstract class JobFixture {
     }
 
     static List<Work> items(String prefix, int count, long millis) {
-        return IntStream.range(0, count).mapToObj(i -> Work.of(prefix + i, millis)).toList();
+        return IntStream.range(0, count)
+                .mapToObj(i -> Work.of(prefix + i, millis))
+                .toList();
     }
 
     List<Enqueued> enqueue(List<Work> items, StartOptions options) {

@@ -1,19 +1,21 @@
 package io.muster.service.job;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.muster.service.workflow.ActivityOptions;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.muster.CommandRejectedException;
-import java.time.Duration;
-import java.util.List;
 import io.muster.ServiceException;
-import java.util.Set;
+import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.StartOptions;
-import org.junit.jupiter.api.Test;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
 class JobsTest extends JobFixture {
     private static final Work MAIL = Work.of("mail", 0);
 
@@ -29,7 +31,11 @@ class JobsTest extends JobFixture {
         restartAll();
         pass(20);
         assertEquals(List.of("mail", "sweep", "later", "at"), started());
-        assertEquals(List.of(0L, 0L, 10L, 20L), starts.stream().map(start -> start.time().minus(begin).toSeconds()).toList());
+        assertEquals(
+                List.of(0L, 0L, 10L, 20L),
+                starts.stream()
+                        .map(start -> start.time().minus(begin).toSeconds())
+                        .toList());
     }
 
     @Test
@@ -39,7 +45,10 @@ class JobsTest extends JobFixture {
         assertTrue(job().enqueue("k", MAIL, later).created());
         assertFalse(job().enqueue("k", MAIL, later).created());
         Work moved = Work.of("moved", 0);
-        assertEquals("MUSTER-0881", assertThrows(ServiceException.class, () -> job().enqueue("k", moved, later)).code());
+        assertEquals(
+                "MUSTER-0881",
+                assertThrows(ServiceException.class, () -> job().enqueue("k", moved, later))
+                        .code());
         assertTrue(job().cancel("k"));
         assertTrue(job().enqueue("k", moved, later).created());
         pass(6);
@@ -57,7 +66,9 @@ class JobsTest extends JobFixture {
         pass(3);
         assertEquals(WorkflowState.FAILED, stateOf("k"));
         assertEquals(2, handle.history().getFirst().attempts());
-        assertTrue(handle.details().input().contains("\"name\":\"flaky\""), handle.details().input());
+        assertTrue(
+                handle.details().input().contains("\"name\":\"flaky\""),
+                handle.details().input());
         WorkflowSearch search = WorkflowSearch.ALL.withType("job:Worker.call").withAttribute("customer", 7);
         assertEquals(1, services().workflows().search(search).executions().size());
         handle.retry();
@@ -73,7 +84,10 @@ class JobsTest extends JobFixture {
         job().enqueue("j2", Work.of("another", 0), StartOptions.DEFAULT);
         List<Enqueued> outcomes = enqueue(items("j", 120, 0), StartOptions.DEFAULT);
         assertEquals(
-                List.of(new Enqueued("j0", Enqueued.Outcome.CREATED), new Enqueued("j1", Enqueued.Outcome.EXISTS), new Enqueued("j2", Enqueued.Outcome.CONFLICT)),
+                List.of(
+                        new Enqueued("j0", Enqueued.Outcome.CREATED),
+                        new Enqueued("j1", Enqueued.Outcome.EXISTS),
+                        new Enqueued("j2", Enqueued.Outcome.CONFLICT)),
                 outcomes.subList(0, 3));
         pass(3);
         assertEquals(120, starts.size());
@@ -94,10 +108,12 @@ class JobsTest extends JobFixture {
     void onlyAReferenceToAJobIsAccepted() {
         open();
         Jobs jobs = services().jobs();
-        String plain = assertThrows(ServiceException.class, () -> jobs.of(Worker::other)).getMessage();
+        String plain = assertThrows(ServiceException.class, () -> jobs.of(Worker::other))
+                .getMessage();
         assertTrue(plain.contains("Worker::other is not a job"), plain);
         JobMethod<Worker, Work> lambda = (worker, work) -> worker.call(MAIL);
-        String refused = assertThrows(ServiceException.class, () -> jobs.of(lambda)).getMessage();
+        String refused =
+                assertThrows(ServiceException.class, () -> jobs.of(lambda)).getMessage();
         assertTrue(refused.contains("write Class::method"), refused);
         assertEquals("job:Worker.call", jobs.of(Partner::call).name());
     }
@@ -108,7 +124,9 @@ class JobsTest extends JobFixture {
         attempts = ActivityOptions.DEFAULT.withQueue("q");
         open();
         job().enqueue("old", MAIL, StartOptions.DEFAULT.withDelay(Duration.ofSeconds(3)));
-        services().storedSchedules().put("daily", StoredSchedule.every(Duration.ofDays(1)), job(), MAIL, StartOptions.DEFAULT);
+        services()
+                .storedSchedules()
+                .put("daily", StoredSchedule.every(Duration.ofDays(1)), job(), MAIL, StartOptions.DEFAULT);
         jobName = "Worker.renamed";
         restartAll();
         String message = services().jobs().missing().getFirst();

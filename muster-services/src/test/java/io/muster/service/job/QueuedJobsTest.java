@@ -1,27 +1,29 @@
 package io.muster.service.job;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.muster.service.workflow.ActivityOptions;
-import io.muster.service.workflow.Backoff;
-import io.muster.service.queue.internal.Claim;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.QueueStatus;
 import io.muster.service.queue.Queues;
 import io.muster.service.queue.Rate;
-import io.muster.ServiceException;
-import java.util.Set;
+import io.muster.service.queue.internal.Claim;
 import io.muster.service.sharding.internal.ShardLayout;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.Backoff;
 import io.muster.service.workflow.StartOptions;
-import org.junit.jupiter.api.Test;
 import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
 class QueuedJobsTest extends JobFixture {
     private void openWith(String... settings) {
         queue(settings);
@@ -70,7 +72,9 @@ class QueuedJobsTest extends JobFixture {
         assertEquals(List.of(), starts);
         queues().resume("q");
         awaitStarts(9);
-        assertEquals(List.of("urgent", "j0", "j1", "j2", "j3", "j4", "j5", "low0", "low1"), started().subList(0, 9));
+        assertEquals(
+                List.of("urgent", "j0", "j1", "j2", "j3", "j4", "j5", "low0", "low1"),
+                started().subList(0, 9));
     }
 
     @Test
@@ -80,7 +84,9 @@ class QueuedJobsTest extends JobFixture {
         awaitStarts(1);
         enqueue(items("small", 2, 1000), of("small"));
         awaitStarts(5);
-        assertEquals(List.of("big", "small", "big", "small", "big"), started().stream().map(name -> name.replaceAll("\\d", "")).toList());
+        assertEquals(
+                List.of("big", "small", "big", "small", "big"),
+                started().stream().map(name -> name.replaceAll("\\d", "")).toList());
     }
 
     @Test
@@ -137,7 +143,10 @@ class QueuedJobsTest extends JobFixture {
 
     @Test
     void waitingUsesNoTimeoutAndABackOffHoldsNoSlot() {
-        attempts = ActivityOptions.DEFAULT.withRetries(2).withBackoff(Backoff.CONSTANT, SECOND).withTotalTimeout(Duration.ofSeconds(4));
+        attempts = ActivityOptions.DEFAULT
+                .withRetries(2)
+                .withBackoff(Backoff.CONSTANT, SECOND)
+                .withTotalTimeout(Duration.ofSeconds(4));
         openWith("concurrency", "1");
         job().enqueue("flaky", new Work("flaky", 100, 2), StartOptions.DEFAULT);
         awaitStarts(1);
@@ -156,7 +165,9 @@ class QueuedJobsTest extends JobFixture {
         job().enqueue(Work.of("third", 0));
         assertThrows(OverloadedException.class, () -> job().enqueue(Work.of("fourth", 0)));
         assertFalse(job().enqueue("j0", Work.of("j0", 0), StartOptions.DEFAULT).created());
-        assertEquals(Enqueued.Outcome.EXISTS, enqueue(items("j", 2, 0), StartOptions.DEFAULT).getLast().outcome());
+        assertEquals(
+                Enqueued.Outcome.EXISTS,
+                enqueue(items("j", 2, 0), StartOptions.DEFAULT).getLast().outcome());
         assertTrue(job().cancel("j0"));
         assertEquals(WorkflowState.CANCELLED, stateOf("j0"));
         job().enqueue(Work.of("fourth", 0));
@@ -178,17 +189,25 @@ class QueuedJobsTest extends JobFixture {
         restartAll();
         assertEquals(Optional.of(faster), queues().list().getFirst().limits());
         queues().resetLimits("q");
-        assertEquals("1/24h", String.valueOf(queues().status("q").limits().orElseThrow().rate()));
+        assertEquals(
+                "1/24h",
+                String.valueOf(queues().status("q").limits().orElseThrow().rate()));
     }
 
     @Test
     void aQueueMustBeDeclaredAndIsDeletedOnlyWhenEmpty() {
         open();
         StartOptions options = StartOptions.DEFAULT.withQueue("late");
-        assertEquals("MUSTER-0910", assertThrows(ServiceException.class, () -> job().enqueue("k", Work.of("k", 2000), options)).code());
+        assertEquals(
+                "MUSTER-0910",
+                assertThrows(ServiceException.class, () -> job().enqueue("k", Work.of("k", 2000), options))
+                        .code());
         queues().setLimits("late", QueueLimits.NONE.withConcurrency(1));
         job().enqueue("k", Work.of("k", 2000), options);
-        assertEquals("MUSTER-0914", assertThrows(ServiceException.class, () -> queues().delete("late")).code());
+        assertEquals(
+                "MUSTER-0914",
+                assertThrows(ServiceException.class, () -> queues().delete("late"))
+                        .code());
         pass(3);
         queues().delete("late");
         assertEquals(List.of(), queues().list());
@@ -199,7 +218,9 @@ class QueuedJobsTest extends JobFixture {
         openWith("concurrency", "2");
         enqueue(items("j", 30, 100), StartOptions.DEFAULT);
         awaitStarts(4);
-        String home = new ShardLayout(services().node().config()).locate("default", Claim.HOME_TYPE, "q").name();
+        String home = new ShardLayout(services().node().config())
+                .locate("default", Claim.HOME_TYPE, "q")
+                .name();
         String survivor = cluster.other(cluster.sim().leader(home));
         cluster.sim().cut(cluster.sim().leader(home), survivor);
         pass(0.7);

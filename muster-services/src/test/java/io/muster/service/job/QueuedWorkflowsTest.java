@@ -1,15 +1,17 @@
 package io.muster.service.job;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.muster.service.workflow.ActivityOptions;
-import java.time.Duration;
 import io.muster.service.workflow.HistoryEntry;
-import java.util.List;
 import io.muster.service.workflow.StartOptions;
-import org.junit.jupiter.api.Test;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class QueuedWorkflowsTest extends JobFixture {
     private WorkflowHandle<Integer> start(String key, List<Work> items) {
         return services().workflows().start(FanOut.class, key, items);
@@ -44,7 +46,9 @@ class QueuedWorkflowsTest extends JobFixture {
         pass(3);
         run.cancel();
         pass(1);
-        assertEquals(List.of(WorkflowState.CANCELLED, "compensated"), List.of(run.describe().state(), run.describe().status()));
+        assertEquals(
+                List.of(WorkflowState.CANCELLED, "compensated"),
+                List.of(run.describe().state(), run.describe().status()));
         assertEquals(0, services().queues().status("q").waiting());
         assertEquals(List.of(), starts);
     }
@@ -104,7 +108,9 @@ class QueuedWorkflowsTest extends JobFixture {
         partnerCalls = ActivityOptions.DEFAULT.withQueue("q");
         open();
         for (String tenant : List.of("a", "b")) {
-            services().workflows().start(Parent.class, tenant, items(tenant, 3, 5000), StartOptions.DEFAULT.withQueueKey(tenant));
+            services()
+                    .workflows()
+                    .start(Parent.class, tenant, items(tenant, 3, 5000), StartOptions.DEFAULT.withQueueKey(tenant));
         }
         pass(1);
         assertEquals(List.of("a0", "b0"), started().stream().sorted().toList());

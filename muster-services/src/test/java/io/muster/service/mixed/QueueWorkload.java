@@ -1,31 +1,33 @@
 package io.muster.service.mixed;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.muster.service.workflow.ActivityContext;
-import io.muster.service.workflow.ActivityOptions;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.muster.service.workflow.Backoff;
-import java.time.Duration;
-import java.util.function.Function;
-import java.io.IOException;
-import java.time.Instant;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
 import io.muster.service.job.JobType;
+import io.muster.service.queue.QueueStatus;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.Backoff;
+import io.muster.service.workflow.Request;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowState;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.muster.service.queue.QueueStatus;
-import io.muster.service.workflow.Request;
-import io.muster.service.Services;
 import java.util.Set;
 import java.util.SplittableRandom;
-import io.muster.service.workflow.StartOptions;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.muster.service.workflow.WorkflowInfo;
-import io.muster.service.workflow.WorkflowState;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
 /** Jobs of three tenants in one queue. The queue keeps its limits, and every accepted job ends once. */
 final class QueueWorkload implements Workload {
     private static final int CONCURRENCY = 3;
@@ -86,27 +88,36 @@ final class QueueWorkload implements Workload {
 
     @Override
     public List<String> outcomes() {
-        return List.of("queue: all slots in use", "queue: rate reached", "queue: attempt repeated", "queue: job cancelled");
+        return List.of(
+                "queue: all slots in use", "queue: rate reached", "queue: attempt repeated", "queue: job cancelled");
     }
 
     @Override
     public void observe(MixedCluster observed) {
         cluster = observed;
-        if (cluster.running().stream().map(id -> cluster.sim().node(id).host().clock().millis()).distinct().count() > 1) {
+        if (cluster.running().stream()
+                        .map(id -> cluster.sim().node(id).host().clock().millis())
+                        .distinct()
+                        .count()
+                > 1) {
             skewedAt.add(cluster.sim().now());
         }
     }
 
     @Override
     public void install(Services services) {
-        ActivityOptions options = ActivityOptions.DEFAULT.withRetries(1).withBackoff(Backoff.CONSTANT, Duration.ofMillis(200)).withQueue("partner");
+        ActivityOptions options = ActivityOptions.DEFAULT
+                .withRetries(1)
+                .withBackoff(Backoff.CONSTANT, Duration.ofMillis(200))
+                .withQueue("partner");
         services.jobs().register(new Partner(services), "call", JobOptions.DEFAULT.withAttempts(options));
     }
 
     private static Map<String, Long> terms(Services services) {
         Map<String, Long> terms = new TreeMap<>();
         services.node().groups().stream()
-                .filter(group -> group.startsWith("muster-shard-") && services.node().fencingToken(group) > 0)
+                .filter(group ->
+                        group.startsWith("muster-shard-") && services.node().fencingToken(group) > 0)
                 .forEach(group -> terms.put(group, services.node().fencingToken(group)));
         return terms;
     }
@@ -115,15 +126,20 @@ final class QueueWorkload implements Workload {
         String node = holder.services().node().id();
         return cluster.sim().isRunning(node)
                 && cluster.on(node).equals(holder.services())
-                && terms(holder.services()).entrySet().containsAll(holder.terms().entrySet());
+                && terms(holder.services())
+                        .entrySet()
+                        .containsAll(holder.terms().entrySet());
     }
 
     private void begin(Holder holder, ActivityContext context) {
         holders.removeIf(other -> !valid(other));
         holders.add(holder);
-        long ofTenant = holders.stream().filter(other -> other.call().tenant().equals(holder.call().tenant())).count();
+        long ofTenant = holders.stream()
+                .filter(other -> other.call().tenant().equals(holder.call().tenant()))
+                .count();
         if (holders.size() > CONCURRENCY || ofTenant > KEY_CONCURRENCY) {
-            violations.add("at " + cluster.sim().now() + ": " + holders.stream().map(Holder::call).toList());
+            violations.add("at " + cluster.sim().now() + ": "
+                    + holders.stream().map(Holder::call).toList());
         } else if (holders.size() == CONCURRENCY) {
             tally.count("queue: all slots in use");
         }
@@ -138,12 +154,14 @@ final class QueueWorkload implements Workload {
     public Request next(String id, SplittableRandom random) {
         List<Call> calls = new ArrayList<>();
         for (int i = random.nextInt(3) == 0 ? 4 : 1; i > 0; i--) {
-            calls.add(new Call(id + "." + i, "t" + random.nextInt(3), random.nextBoolean() ? 20 : 900, random.nextInt(6) == 0));
+            calls.add(new Call(
+                    id + "." + i, "t" + random.nextInt(3), random.nextBoolean() ? 20 : 900, random.nextInt(6) == 0));
         }
         boolean cancels = calls.size() == 1 && random.nextInt(4) == 0;
         int priority = random.nextInt(2);
         calls.forEach(call -> accepted.put(call.id(), cancels));
-        Function<Call, StartOptions> options = call -> StartOptions.DEFAULT.withQueueKey(call.tenant()).withPriority(priority);
+        Function<Call, StartOptions> options =
+                call -> StartOptions.DEFAULT.withQueueKey(call.tenant()).withPriority(priority);
         AtomicBoolean enqueued = new AtomicBoolean();
         return services -> {
             JobType<Call> job = services.jobs().of(Partner::call);
@@ -173,7 +191,9 @@ final class QueueWorkload implements Workload {
     public boolean idle(Services services) {
         QueueStatus queue = services.queues().status("partner");
         return queue.waiting() + queue.running() == 0
-                && services.workflows().counts().stream().noneMatch(count -> count.type().equals("job:Partner.call") && !count.state().closed());
+                && services.workflows().counts().stream()
+                        .noneMatch(count -> count.type().equals("job:Partner.call")
+                                && !count.state().closed());
     }
 
     /** A rate follows log time, which a clock that is set can move forward. */
@@ -182,8 +202,11 @@ final class QueueWorkload implements Workload {
         for (int i = PERMITS; i < starts.size(); i++) {
             Duration from = starts.get(i - PERMITS);
             Duration to = starts.get(i);
-            boolean skewed = skewedAt.stream().anyMatch(time -> time.compareTo(from.minus(PERIOD)) >= 0 && time.compareTo(to.plus(PERIOD)) <= 0);
-            assertTrue(skewed || to.minus(from).compareTo(PERIOD) >= 0, PERMITS + 1 + " starts from " + from + " to " + to);
+            boolean skewed = skewedAt.stream()
+                    .anyMatch(time -> time.compareTo(from.minus(PERIOD)) >= 0 && time.compareTo(to.plus(PERIOD)) <= 0);
+            assertTrue(
+                    skewed || to.minus(from).compareTo(PERIOD) >= 0,
+                    PERMITS + 1 + " starts from " + from + " to " + to);
             if (to.minus(from).compareTo(PERIOD.plusMillis(200)) < 0) {
                 tally.count("queue: rate reached");
             }
@@ -207,6 +230,9 @@ final class QueueWorkload implements Workload {
 
     @Override
     public void verifyGone(Services services) {
-        accepted.keySet().forEach(id -> assertEquals(Optional.empty(), services.jobs().of(Partner::call).handle(id).find()));
+        accepted.keySet()
+                .forEach(id -> assertEquals(
+                        Optional.empty(),
+                        services.jobs().of(Partner::call).handle(id).find()));
     }
 }

@@ -1,24 +1,26 @@
 package io.muster.service.mixed;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.muster.service.workflow.ActivityContext;
-import java.time.Duration;
-import java.time.Instant;
-import io.muster.service.job.JobOptions;
-import java.util.List;
-import java.util.Map;
-import io.muster.service.job.Overlap;
-import io.muster.service.workflow.Request;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.muster.service.Services;
-import java.util.Set;
-import java.util.SplittableRandom;
-import io.muster.service.workflow.StartOptions;
+import io.muster.service.job.JobOptions;
+import io.muster.service.job.Overlap;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredScheduleStatus;
 import io.muster.service.job.StoredSchedules;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.Request;
+import io.muster.service.workflow.StartOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+
 /** Clients that store a schedule and later give it an end. No occurrence is lost, and none starts twice. */
 final class StoredScheduleWorkload implements Workload {
     private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -65,7 +67,8 @@ final class StoredScheduleWorkload implements Workload {
         if (random.nextInt(3) > 0) {
             return services -> services.storedSchedules().list("", "", 10);
         }
-        StoredSchedule times = StoredSchedule.every(PERIOD).withOverlap(random.nextBoolean() ? Overlap.QUEUE : Overlap.ALLOW);
+        StoredSchedule times =
+                StoredSchedule.every(PERIOD).withOverlap(random.nextBoolean() ? Overlap.QUEUE : Overlap.ALLOW);
         return services -> {
             StoredSchedules schedules = services.storedSchedules();
             if (!seen.containsKey(id)) {
@@ -86,12 +89,15 @@ final class StoredScheduleWorkload implements Workload {
     public boolean idle(Services services) {
         List<StoredScheduleStatus> all = services.storedSchedules().list("", "", 1000);
         Instant now = services.node().host().clock().instant();
-        all.stream()
-                .filter(status -> status.schedule().end() == null)
-                .forEach(status -> services.storedSchedules().reschedule(status.name(), status.schedule().withEnd(now)));
-        return all.stream().allMatch(status -> status.next().isEmpty() && status.running().isEmpty())
+        all.stream().filter(status -> status.schedule().end() == null).forEach(status -> services.storedSchedules()
+                .reschedule(status.name(), status.schedule().withEnd(now)));
+        return all.stream()
+                        .allMatch(status ->
+                                status.next().isEmpty() && status.running().isEmpty())
                 && services.sharding().status().stream().allMatch(shard -> shard.outbox() == 0)
-                && services.workflows().counts().stream().noneMatch(count -> count.type().equals("job:Reporter.report") && !count.state().closed());
+                && services.workflows().counts().stream()
+                        .noneMatch(count -> count.type().equals("job:Reporter.report")
+                                && !count.state().closed());
     }
 
     @Override
@@ -99,16 +105,25 @@ final class StoredScheduleWorkload implements Workload {
         seen.forEach((id, next) -> {
             StoredScheduleStatus status = services.storedSchedules().find(id).orElseThrow();
             TreeMap<Instant, Set<String>> ran = runs.getOrDefault(id, new TreeMap<>());
-            assertTrue(ran.containsKey(next) && ran.containsKey(next.plus(PERIOD.multipliedBy(2))), status + " ran " + ran);
-            assertEquals(Duration.between(ran.firstKey(), ran.lastKey()).dividedBy(PERIOD) + 1, ran.size(), "the occurrences of " + id + ": " + ran);
-            assertEquals(status.started(), ran.values().stream().mapToLong(Set::size).sum(), "the executions of " + id + ": " + ran);
+            assertTrue(
+                    ran.containsKey(next) && ran.containsKey(next.plus(PERIOD.multipliedBy(2))),
+                    status + " ran " + ran);
+            assertEquals(
+                    Duration.between(ran.firstKey(), ran.lastKey()).dividedBy(PERIOD) + 1,
+                    ran.size(),
+                    "the occurrences of " + id + ": " + ran);
+            assertEquals(
+                    status.started(),
+                    ran.values().stream().mapToLong(Set::size).sum(),
+                    "the executions of " + id + ": " + ran);
             tally.count("stored schedule: " + status.schedule().overlap());
         });
     }
 
     @Override
     public void retire(Services services) {
-        services.storedSchedules().list("", "", 1000).forEach(status -> services.storedSchedules().delete(status.name()));
+        services.storedSchedules().list("", "", 1000).forEach(status -> services.storedSchedules()
+                .delete(status.name()));
     }
 
     @Override
