@@ -168,6 +168,12 @@ Let an order fail, find it in the dashboard by customer=42, repair the partner, 
   curl -X POST http://127.0.0.1:8081/orders/o2/retry    # or press Retry
   curl -H 'Content-Type: application/json' -d '{"approved":true}' 'http://127.0.0.1:8081/orders/o2/approval?waitMs=10000'
 
+Enqueue jobs, and watch in the dashboard how the small tenant passes the backlog of the big one:
+  curl -H 'Content-Type: application/json' -d '{"to":"ann@example.com"}' 'http://127.0.0.1:8081/tenants/big/mails?delayMs=30000'
+  curl -X POST 'http://127.0.0.1:8081/tenants/big/sync?items=5000'
+  curl -X POST 'http://127.0.0.1:8081/tenants/small/sync?items=5'
+  curl -X PUT -H 'Content-Type: application/json' -d '{"cron":"* * * * *","zone":"Europe/Oslo"}' http://127.0.0.1:8081/tenants/big/report
+
 Press Ctrl-C to stop.
 TXT
 shown=$(leader)

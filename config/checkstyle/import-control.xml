@@ -272,6 +272,7 @@
     <allow pkg="io.smallrye.config"/>
     <allow pkg="io.muster"/>
     <allow class="com.sun.management.ThreadMXBean"/>
+    <allow class="com.sun.management.HotSpotDiagnosticMXBean"/>
     <allow pkg="org.openjdk.jmh"/>
     <allow pkg="org.HdrHistogram"/>
     <allow pkg="org.jgroups"/>
@@ -291,7 +292,7 @@
     <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.cdi" exact-match="true"/>
     <allow pkg="io.muster.service" exact-match="true"/>
-    <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.service.(lock|schedule|collection|entity|workflow|topic|job)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.example"/>
   </subpackage>
   <!-- The application of the compatibility suite uses each runtime's own APIs. -->
