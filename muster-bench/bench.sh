@@ -13,6 +13,7 @@
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
+#   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -23,6 +24,7 @@ export JAVA_HOME
 cd "$root"
 modules=(-Pbench -pl muster-bench -am)
 if [ "${1:-}" = workflows ]; then modules+=(-Pdbos); fi
+if [ "${1:-}" = jobs ]; then modules+=(-Pdb-scheduler); fi
 mvn --batch-mode --quiet -DskipTests "${modules[@]}" compile
 mvn --batch-mode --quiet "${modules[@]}" dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >/dev/null
 classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
@@ -46,6 +48,7 @@ case "${1:-peers}" in
     services) program=ServicesBenchmark ;;
     entities) program=EntityBenchmark ;;
     workflows) program=DbosWorkflows ;;
+    jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
