@@ -8,6 +8,8 @@ import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.workflow.internal.bytecode.CatchClauses;
+import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
@@ -75,7 +77,9 @@ final class ActivityExceptions {
             return null;
         }
         Class<?> type = CodeFingerprint.load(fault.type(), owner).orElse(null);
-        if (type == null || !mayThrow(type) || !CatchClauses.expect(type)) {
+        if (type == null
+                || !mayThrow(type)
+                || !CatchClauses.expect(type, Replay.class, ActivityExceptions::isPlumbing)) {
             return null;
         }
         Exception copy = copy(
@@ -138,5 +142,9 @@ final class ActivityExceptions {
         } catch (MalformedValueException fieldsHaveChanged) {
             return null;
         }
+    }
+
+    private static boolean isPlumbing(Class<?> type) {
+        return type.getNestHost() == RunContext.class || StackTraces.isPlumbing(type.getName());
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.service.workflow.internal.bytecode.ReceiveCalls;
 import java.lang.invoke.MethodType;
 import java.util.Collections;
 import java.util.Comparator;

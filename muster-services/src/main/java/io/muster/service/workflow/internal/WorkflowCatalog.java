@@ -11,6 +11,7 @@ import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowRegistry;
+import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

@@ -6,6 +6,7 @@ import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.bytecode;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.bytecode;
 
 import io.muster.service.workflow.ActivityFailedException;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -11,15 +12,21 @@ import java.util.stream.Stream;
  * exception, and programs written for the first release catch {@code ActivityFailedException}. The clauses on the stack
  * therefore decide.
  */
-final class CatchClauses {
+public final class CatchClauses {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private CatchClauses() {}
 
-    /** Returns whether the nearest clause that catches one of the two would miss an {@code ActivityFailedException}. */
-    static boolean expect(Class<?> thrown) {
-        return STACK.walk(frames -> frames.takeWhile(frame -> frame.getDeclaringClass() != Replay.class)
-                .filter(frame -> isApplication(frame.getDeclaringClass()))
+    /**
+     * Returns whether the nearest clause that catches one of the two would miss an {@code ActivityFailedException}.
+     *
+     * @param caller the class that has called the workflow's code
+     * @param plumbing accepts the classes of Muster and of the container, whose clauses do not count
+     */
+    public static boolean expect(Class<?> thrown, Class<?> caller, Predicate<Class<?>> plumbing) {
+        return STACK.walk(frames -> frames.takeWhile(frame -> frame.getDeclaringClass() != caller)
+                .filter(frame -> !CodeFingerprint.isOfJdk(frame.getDeclaringClass())
+                        && !plumbing.test(frame.getDeclaringClass()))
                 .flatMap(CatchClauses::caughtAt)
                 // The compiler writes these for try-with-resources, and they throw again.
                 .filter(caught -> caught != Throwable.class)
@@ -31,12 +38,6 @@ final class CatchClauses {
 
     private static boolean catchesFailedSteps(Class<?> caught) {
         return caught.isAssignableFrom(ActivityFailedException.class);
-    }
-
-    private static boolean isApplication(Class<?> type) {
-        return !CodeFingerprint.isOfJdk(type)
-                && type.getNestHost() != RunContext.class
-                && !StackTraces.isPlumbing(type.getName());
     }
 
     private static Stream<Class<?>> caughtAt(StackWalker.StackFrame frame) {

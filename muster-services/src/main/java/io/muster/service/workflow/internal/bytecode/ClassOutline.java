@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.bytecode;
 
 import io.muster.service.internal.Bytes;
 import java.io.ByteArrayInputStream;

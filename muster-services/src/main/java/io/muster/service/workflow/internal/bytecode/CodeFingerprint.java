@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.bytecode;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -16,7 +16,7 @@ import java.util.Set;
  * Hashes the class files that the code of a workflow can reach. Equal fingerprints mean that no deployment has changed
  * that code or its types.
  */
-final class CodeFingerprint {
+public final class CodeFingerprint {
     /** Libraries reach thousands of classes. Those of the workflow's own jar are always hashed first. */
     private static final int OWN_MAX = 10_000;
 
@@ -41,12 +41,12 @@ final class CodeFingerprint {
      *
      * @param implementations classes that the code reaches if it reaches one of their supertypes, such as all beans
      */
-    static long of(Class<?> workflow, Collection<Class<?>> implementations) {
+    public static long of(Class<?> workflow, Collection<Class<?>> implementations) {
         return new CodeFingerprint(workflow, implementations).run();
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
-    static List<Class<?>> collaborators(Object code) {
+    public static List<Class<?>> collaborators(Object code) {
         List<Class<?>> found = new ArrayList<>(List.of(code.getClass()));
         for (Class<?> type = code.getClass(); type != null && !isOfJdk(type); type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
@@ -120,7 +120,7 @@ final class CodeFingerprint {
     }
 
     /** Returns the class that another class would get for a name, without initializing it. */
-    static Optional<Class<?>> load(String name, Class<?> user) {
+    public static Optional<Class<?>> load(String name, Class<?> user) {
         try {
             return Optional.of(Class.forName(name, false, user.getClassLoader()));
         } catch (ClassNotFoundException | LinkageError absent) {

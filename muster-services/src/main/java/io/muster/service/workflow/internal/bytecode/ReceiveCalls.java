@@ -1,12 +1,12 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.bytecode;
 
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
-import io.muster.service.workflow.internal.ConstantFlow.ClassName;
-import io.muster.service.workflow.internal.ConstantFlow.Member;
-import io.muster.service.workflow.internal.ConstantFlow.Parameter;
-import io.muster.service.workflow.internal.ConstantFlow.Text;
-import io.muster.service.workflow.internal.ConstantFlow.Value;
+import io.muster.service.workflow.internal.bytecode.ConstantFlow.ClassName;
+import io.muster.service.workflow.internal.bytecode.ConstantFlow.Member;
+import io.muster.service.workflow.internal.bytecode.ConstantFlow.Parameter;
+import io.muster.service.workflow.internal.bytecode.ConstantFlow.Text;
+import io.muster.service.workflow.internal.bytecode.ConstantFlow.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
  * <p>It reads the workflow's class, its supertypes, and the classes that they name and that use a {@link
  * WorkflowContext}. It follows constants through local variables, fields and the parameters of methods.
  */
-final class ReceiveCalls {
+public final class ReceiveCalls {
     private static final int CLASSES_MAX = 200;
     private static final int ROUNDS_MAX = 8;
     private static final String CONTEXT = WorkflowContext.class.getName();
@@ -45,7 +45,7 @@ final class ReceiveCalls {
     }
 
     /** Reports each pair at least once. */
-    static void scan(Class<?> workflow, BiConsumer<String, Class<?>> found) {
+    public static void scan(Class<?> workflow, BiConsumer<String, Class<?>> found) {
         ReceiveCalls calls = new ReceiveCalls(workflow, found);
         calls.add(workflow, true);
         for (int round = 0; calls.grown && round < ROUNDS_MAX; round++) {

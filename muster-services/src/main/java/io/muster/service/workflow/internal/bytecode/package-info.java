@@ -1,0 +1,9 @@
+/**
+ * Reads class files to learn what workflow code can reach, receives and catches.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.service.workflow.internal.bytecode;
+
+import org.jspecify.annotations.NullMarked;
