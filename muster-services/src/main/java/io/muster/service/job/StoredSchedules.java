@@ -98,7 +98,7 @@ public interface StoredSchedules {
     void pause(String name);
 
     /**
-     * Ends a pause. The occurrences that fell into it do not start.
+     * Ends a pause. The occurrences that fell into it, or were waiting when it began, do not start.
      *
      * @param name the name of the schedule
      */

@@ -223,12 +223,18 @@ class QueuedJobsTest extends JobFixture {
                 .name();
         String survivor = cluster.other(cluster.sim().leader(home));
         cluster.sim().cut(cluster.sim().leader(home), survivor);
-        pass(0.7);
+        pass(0.4);
+        items("late", 12, 100).forEach(item -> cluster.on(cluster.sim().leader(home))
+                .jobs()
+                .of(Worker::call)
+                .enqueue(item.name(), item, StartOptions.DEFAULT));
+        pass(0.1);
         cluster.sim().forceNewCluster(survivor);
         cluster.sim().heal();
         cluster.sim().ids().forEach(cluster.sim()::restart);
         pass(30);
         items("j", 30, 100).forEach(item -> assertEquals(WorkflowState.COMPLETED, stateOf(item.name())));
+        assertEquals(0, queues().status("q").waiting());
         starts.clear();
         enqueue(items("after", 4, 500), StartOptions.DEFAULT);
         pass(2);

@@ -102,6 +102,8 @@ public final class QueueClient implements Queues {
             return;
         }
         int capacity = require(queue).limits().capacity();
+        // Each key with waiting work takes room in the home.
+        client.checkRoom(home(queue), 0);
         long left = capacity - load(queue).waiting() - more;
         if (left < 0) {
             throw new OverloadedException("queue '" + queue + "' (capacity " + capacity + ")", Driver.IDLE, null);
