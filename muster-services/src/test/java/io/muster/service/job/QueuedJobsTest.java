@@ -216,6 +216,8 @@ class QueuedJobsTest extends JobFixture {
     @Test
     void aForcedClusterReturnsTheSlotsWhoseReleaseItHasLost() {
         openWith("concurrency", "2");
+        // Each node must lead a shard, so that the survivor lags only in the home.
+        pass(20);
         enqueue(items("j", 30, 100), StartOptions.DEFAULT);
         awaitStarts(4);
         String home = new ShardLayout(services().node().config())
@@ -224,10 +226,11 @@ class QueuedJobsTest extends JobFixture {
         String survivor = cluster.other(cluster.sim().leader(home));
         cluster.sim().cut(cluster.sim().leader(home), survivor);
         pass(0.4);
-        items("late", 12, 100).forEach(item -> cluster.on(cluster.sim().leader(home))
+        JobType<Work> throughThird = cluster.on(
+                        cluster.other(survivor, cluster.sim().leader(home)))
                 .jobs()
-                .of(Worker::call)
-                .enqueue(item.name(), item, StartOptions.DEFAULT));
+                .of(Worker::call);
+        items("late", 12, 100).forEach(item -> throughThird.enqueue(item.name(), item, StartOptions.DEFAULT));
         pass(0.1);
         cluster.sim().forceNewCluster(survivor);
         cluster.sim().heal();
