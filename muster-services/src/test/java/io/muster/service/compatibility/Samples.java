@@ -81,7 +81,7 @@ final class Samples {
         return switch (type.getSimpleName()) {
             case "boolean" -> List.of(true, false);
             case "int" -> List.of(number);
-            case "long" -> List.of(10_000_000_000L + number);
+            case "long", "Long" -> List.of(10_000_000_000L + number);
             case "String" -> List.of(name);
             case "Duration" -> List.of(Duration.ofSeconds(number));
             case "UUID" -> List.of(new UUID(number, -number));
