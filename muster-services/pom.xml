@@ -20,6 +20,8 @@
     <!-- The version in Quarkus 3.33. -->
     <agroal.version>3.0.1</agroal.version>
     <hikari.version>5.1.0</hikari.version>
+    <mariadb.version>3.5.6</mariadb.version>
+    <mysql.version>9.4.0</mysql.version>
   </properties>
 
   <dependencies>
@@ -45,6 +47,24 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <version>${mariadb.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

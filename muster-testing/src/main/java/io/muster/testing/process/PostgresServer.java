@@ -39,7 +39,7 @@ public final class PostgresServer implements AutoCloseable {
                 .allMatch(program -> find(program).isPresent());
     }
 
-    private static Optional<Path> find(String program) {
+    static Optional<Path> find(String program) {
         return Stream.of((System.getenv().getOrDefault("PATH", "") + ":/usr/sbin").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry, program).toAbsolutePath())
                 .filter(Files::isExecutable)
