@@ -74,6 +74,7 @@
     <temporal.version>1.38.0</temporal.version>
     <gson.version>2.11.0</gson.version>
     <cdi-api.version>4.0.1</cdi-api.version>
+    <transaction-api.version>2.0.1</transaction-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
     <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>

@@ -203,6 +203,7 @@
   <subpackage name="cdi">
     <disallow pkg="jakarta.ws.rs"/>
     <allow pkg="jakarta"/>
+    <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>

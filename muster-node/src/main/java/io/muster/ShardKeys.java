@@ -79,8 +79,16 @@ final class ShardKeys {
                     0,
                     0,
                     List.of(),
-                    ConfigKeys.Default.computed("none"),
-                    "Name of the `DataSource` bean for methods with `sql = true`."));
+                    ConfigKeys.Default.computed("the runtime's default"),
+                    "Bean name or JNDI name of the `DataSource` for the outbox and for methods with `sql = true`."),
+            new ConfigKeys.Key(
+                    "muster.sql.create-tables",
+                    ConfigKeys.Type.CHOICE,
+                    0,
+                    0,
+                    List.of("true", "false"),
+                    ConfigKeys.Default.of("true"),
+                    "Whether Muster creates its missing tables and indexes in the application's database."));
 
     private static final Pattern GROUP_KEY =
             Pattern.compile("muster\\.shard-group\\.(?!default\\.)[a-z][a-z0-9-]{0,39}\\.(shards|label)");

@@ -79,7 +79,7 @@ public final class Services implements AutoCloseable {
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final Stalls stalls = new Stalls();
     private final CallContexts contexts = new CallContexts();
-    private final Database database = new Database();
+    private final Database database;
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
@@ -89,6 +89,7 @@ public final class Services implements AutoCloseable {
 
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
+        this.database = new Database(config);
         this.sql = new JdbcSteps(config.node().clusterName());
         this.closedWorkflows = new ClosedStore(config);
         for (Service service : services) {
@@ -311,11 +312,16 @@ public final class Services implements AutoCloseable {
     /**
      * Sets the database of the methods with {@code sql = true}, which wait until there is one.
      *
-     * @param database a pool of PostgreSQL connections that take no part in JTA transactions
+     * @param database a pool of connections to PostgreSQL, MariaDB or MySQL
      */
     public void useDataSource(DataSource database) {
         this.database.use(Objects.requireNonNull(database, "database"));
         sql.use(database);
+    }
+
+    /** {@return the application's database and transactions; for Muster's own modules, and not part of the API} */
+    public Database database() {
+        return database;
     }
 
     /**

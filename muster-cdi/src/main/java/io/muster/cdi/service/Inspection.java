@@ -5,6 +5,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.TypeVariables;
 import io.muster.service.Service;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class Inspection {
     private final Function<String, Optional<String>> properties;
     private final Problems problems;
     private final Set<Service> enabled = EnumSet.noneOf(Service.class);
+    private final List<String> databaseUsers = new ArrayList<>();
 
     Inspection(MusterConfig config, Function<String, Optional<String>> properties, Problems problems) {
         this.config = config;
@@ -45,6 +47,21 @@ public final class Inspection {
     /** Records that the application uses a service. */
     public void enable(Service service) {
         enabled.add(service);
+    }
+
+    /**
+     * Records that the application needs its data source. The start fails if there is none.
+     *
+     * @param code the problem code of that failure
+     * @param where the class and member that needs it
+     * @param what the start of the message, such as {@code has sql = true}
+     */
+    void requireDatabase(int code, String where, String what) {
+        databaseUsers.add("MUSTER-" + code + " " + where + ": " + what);
+    }
+
+    List<String> databaseUsers() {
+        return databaseUsers;
     }
 
     Set<Service> enabled() {

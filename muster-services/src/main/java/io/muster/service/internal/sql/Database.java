@@ -1,15 +1,46 @@
 package io.muster.service.internal.sql;
 
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The application's database and transactions, which SQL steps and the outbox share. This class is thread-safe. */
 public final class Database {
+    /** The key that says whether Muster creates its tables. */
+    static final String CREATE_TABLES = "muster.sql.create-tables";
+
+    private final boolean createsTables;
     private volatile @Nullable DataSource source;
     private volatile Transactions transactions = Transactions.NONE;
 
+    /** Creates a database that has no data source yet, and that creates missing tables. */
+    public Database() {
+        this.createsTables = true;
+    }
+
     /** Creates a database that has no data source yet. */
-    public Database() {}
+    public Database(MusterConfig config) {
+        this.createsTables = !config.text(ConfigKeys.named(CREATE_TABLES)).equals(Optional.of("false"));
+    }
+
+    /**
+     * Creates a table from {@code io/muster/sql/DIALECT/TABLE.sql} if it is missing. The creation commits, so the
+     * connection must not be in a transaction of the application.
+     *
+     * @throws SQLException if the table is missing and its creation is turned off, or the database is not supported
+     */
+    public void requireTable(Connection connection, String table) throws SQLException {
+        Schema.require(connection, table, createsTables);
+    }
+
+    /** Returns whether Muster may create tables and indexes. */
+    public boolean createsTables() {
+        return createsTables;
+    }
 
     /** Sets the data source. */
     public void use(DataSource next) {

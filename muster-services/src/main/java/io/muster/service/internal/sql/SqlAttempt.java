@@ -87,9 +87,10 @@ final class SqlAttempt {
     }
 
     /** Does not throw, because its error would hide the one that broke the connection. */
-    private static void restore(Connection connection, boolean autoCommit) {
+    static void restore(Connection connection, boolean autoCommit) {
         try {
             connection.rollback();
+            Dialect.of(connection).removeLimits(connection);
             connection.setAutoCommit(autoCommit);
         } catch (SQLException e) {
             Driver.LOG.log(Level.DEBUG, "a connection was not reset", e);

@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The container's transactions, as far as the services need them. Implementations are thread-safe. */
@@ -22,4 +23,22 @@ public interface Transactions {
 
     /** Tells a listener, which must not block, whether the calling thread's transaction has committed. */
     void afterCompletion(Consumer<Boolean> committed);
+
+    /** Begins a transaction on the calling thread, which the container rolls back after a timeout. */
+    default Open begin(Duration timeout) throws Exception {
+        throw new IllegalStateException("this runtime has no Jakarta Transactions");
+    }
+
+    /** A transaction that Muster has begun. Only the thread that began it may use it. */
+    interface Open extends AutoCloseable {
+        /** Returns whether the transaction can no longer commit. */
+        boolean rollbackOnly();
+
+        /** Commits. An exception does not prove that the database has rolled back. */
+        void commit() throws Exception;
+
+        /** Rolls back unless the transaction has ended, and leaves the thread without a transaction. */
+        @Override
+        void close();
+    }
 }

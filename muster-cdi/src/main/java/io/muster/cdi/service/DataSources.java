@@ -1,0 +1,103 @@
+package io.muster.cdi.service;
+
+import io.muster.DeploymentRejectedException;
+import io.muster.Host;
+import io.muster.service.internal.sql.Dialect;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+
+/** Finds the application's {@link DataSource}, and refuses a database that Muster does not support. */
+final class DataSources {
+    static final String KEY = "muster.sql.data-source";
+
+    private static final String DEFAULT_NAME = "java:comp/DefaultDataSource";
+    private static final Duration PROBE_TIME = Duration.ofSeconds(5);
+
+    private final BeanContainer container;
+    private final Host host;
+
+    DataSources(BeanContainer container, Host host) {
+        this.container = container;
+        this.host = host;
+    }
+
+    /** Returns the data source with a bean name or a JNDI name. */
+    DataSource named(String name) {
+        // Some containers give a data source the qualifier @Named, but no bean name.
+        Instance<DataSource> named = container.createInstance().select(DataSource.class, NamedLiteral.of(name));
+        Optional<DataSource> found = named.isResolvable()
+                ? Optional.of(named.get())
+                : named.isAmbiguous() ? Optional.empty() : ContainerLookup.jndi(DataSource.class, name);
+        DataSource source = found.orElseThrow(() -> new DeploymentRejectedException(List.of("MUSTER-1502 " + KEY
+                + ": there is " + (named.isAmbiguous() ? "more than one" : "no") + " DataSource bean with @Named(\""
+                + name + "\")" + (named.isAmbiguous() ? "" : ", and none in JNDI under that name")
+                + ". Declare exactly one, or set another name")));
+        dialect(source);
+        return source;
+    }
+
+    /** Returns the runtime's default data source, or refuses the start with one problem for each of its users. */
+    DataSource byDefault(List<String> users) {
+        Instance<DataSource> bean = container.createInstance().select(DataSource.class);
+        if (bean.isResolvable()) {
+            DataSource source = bean.get();
+            dialect(source);
+            return source;
+        }
+        if (bean.isAmbiguous()) {
+            throw absent(users, "several DataSource beans have the default qualifier");
+        }
+        DataSource source = ContainerLookup.jndi(DataSource.class, DEFAULT_NAME)
+                .orElseThrow(() -> absent(users, "the runtime has no default data source"));
+        if (dialect(source).equals("h2")) {
+            // Each node would have a database of its own, which nobody has chosen.
+            throw absent(users, DEFAULT_NAME + " is the server's sample database, H2");
+        }
+        return source;
+    }
+
+    private static DeploymentRejectedException absent(List<String> users, String reason) {
+        return new DeploymentRejectedException(users.stream()
+                .map(user -> user + " but no database: " + reason + ". Set " + KEY
+                        + " to the bean name or JNDI name of a DataSource")
+                .toList());
+    }
+
+    /** Returns the name of the dialect, or an empty string if the database does not answer. That is no error. */
+    private String dialect(DataSource source) {
+        CompletableFuture<String> name = new CompletableFuture<>();
+        host.start("muster-sql-probe", () -> {
+            try (Connection connection = source.getConnection()) {
+                name.complete(Dialect.of(connection).name());
+            } catch (SQLFeatureNotSupportedException e) {
+                name.completeExceptionally(e);
+            } catch (SQLException | RuntimeException e) {
+                name.complete("");
+            }
+        });
+        try {
+            return name.get(PROBE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new DeploymentRejectedException(List.of(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())));
+        } catch (TimeoutException e) {
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "";
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.muster.cdi.service;
+
+import io.muster.service.internal.sql.Transactions;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.TransactionManager;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import jakarta.transaction.UserTransaction;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Implements {@link Transactions} with Jakarta Transactions. Load this class only if that API is present. All lookups
+ * happen at the start, because {@code java:comp} is not available on Muster's threads.
+ */
+final class JtaTransactions implements Transactions {
+    private final TransactionSynchronizationRegistry registry;
+    private final UserTransaction control;
+
+    private JtaTransactions(TransactionSynchronizationRegistry registry, UserTransaction control) {
+        this.registry = registry;
+        this.control = control;
+    }
+
+    /** Returns the runtime's transactions, or {@link Transactions#NONE}. */
+    static Transactions find(BeanContainer container) {
+        Optional<TransactionSynchronizationRegistry> registry = ContainerLookup.find(
+                container,
+                TransactionSynchronizationRegistry.class,
+                "java:comp/TransactionSynchronizationRegistry",
+                "java:jboss/TransactionSynchronizationRegistry");
+        // A server may refuse its UserTransaction outside of a component, and Quarkus removes that bean if unused.
+        Optional<UserTransaction> control = ContainerLookup.find(
+                        container, TransactionManager.class, "java:appserver/TransactionManager")
+                .<UserTransaction>map(Demarcation::new)
+                .or(() -> ContainerLookup.jndi(UserTransaction.class, "java:comp/UserTransaction"))
+                .or(() -> ContainerLookup.find(container, UserTransaction.class));
+        return registry.isPresent() && control.isPresent() ? new JtaTransactions(registry.get(), control.get()) : NONE;
+    }
+
+    @Override
+    public boolean active() {
+        int status = registry.getTransactionStatus();
+        return status == Status.STATUS_ACTIVE || status == Status.STATUS_MARKED_ROLLBACK;
+    }
+
+    @Override
+    public void afterCompletion(Consumer<Boolean> committed) {
+        registry.registerInterposedSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {}
+
+            @Override
+            public void afterCompletion(int status) {
+                committed.accept(status == Status.STATUS_COMMITTED);
+            }
+        });
+    }
+
+    @Override
+    public Open begin(Duration timeout) throws Exception {
+        control.setTransactionTimeout(Math.clamp(timeout.toSeconds(), 1, Integer.MAX_VALUE));
+        try {
+            control.begin();
+        } finally {
+            // The timeout belongs to the thread, and a transaction of REQUIRES_NEW must get the runtime's default.
+            control.setTransactionTimeout(0);
+        }
+        return new Begun();
+    }
+
+    private final class Begun implements Open {
+        @Override
+        public boolean rollbackOnly() {
+            return registry.getTransactionStatus() != Status.STATUS_ACTIVE;
+        }
+
+        @Override
+        public void commit() throws Exception {
+            control.commit();
+        }
+
+        @Override
+        public void close() {
+            try {
+                if (control.getStatus() != Status.STATUS_NO_TRANSACTION) {
+                    control.rollback();
+                }
+            } catch (SystemException | RuntimeException e) {
+                // The database rolls back by itself when the connection is lost.
+                System.getLogger("io.muster.cdi").log(Level.DEBUG, "a transaction was not rolled back", e);
+            }
+        }
+    }
+
+    private record Demarcation(TransactionManager manager) implements UserTransaction {
+        @Override
+        public void begin() throws NotSupportedException, SystemException {
+            manager.begin();
+        }
+
+        @Override
+        public void commit()
+                throws RollbackException, HeuristicMixedException, HeuristicRollbackException, SystemException {
+            manager.commit();
+        }
+
+        @Override
+        public void rollback() throws SystemException {
+            manager.rollback();
+        }
+
+        @Override
+        public void setRollbackOnly() throws SystemException {
+            manager.setRollbackOnly();
+        }
+
+        @Override
+        public int getStatus() throws SystemException {
+            return manager.getStatus();
+        }
+
+        @Override
+        public void setTransactionTimeout(int seconds) throws SystemException {
+            manager.setTransactionTimeout(seconds);
+        }
+    }
+}

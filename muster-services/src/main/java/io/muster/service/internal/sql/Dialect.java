@@ -1,0 +1,67 @@
+package io.muster.service.internal.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+
+/** What differs among the supported databases. Implementations have no state. */
+public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
+    /**
+     * Returns the dialect of a connection.
+     *
+     * @throws SQLFeatureNotSupportedException if the database is not supported; the message names it
+     */
+    static Dialect of(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return switch (product) {
+            case "PostgreSQL" -> new PostgresDialect();
+            case "MariaDB", "MySQL" -> new MySqlDialect();
+            case "H2" -> new H2Dialect();
+            default ->
+                throw new SQLFeatureNotSupportedException("MUSTER-0874 the data source connects to " + product
+                        + ", which Muster does not support: use PostgreSQL, MariaDB or MySQL");
+        };
+    }
+
+    /** Returns {@code postgresql}, {@code mysql} or {@code h2}, which is also the directory of the DDL resources. */
+    String name();
+
+    /** Returns whether a table exists. The call leaves an open transaction usable. */
+    boolean hasTable(Connection connection, String table) throws SQLException;
+
+    /** Waits for other nodes that create a table, if the database needs that. The lock ends with the transaction. */
+    default void lockCreation(Connection connection) throws SQLException {}
+
+    /**
+     * Runs an insert of one row, unless its key exists. It waits for a conflicting row that is not committed yet.
+     *
+     * @return whether the row is new
+     */
+    boolean insertIfAbsent(Connection connection, String insert, Object... values) throws SQLException;
+
+    /** Returns the clause that makes a query take shared locks and read the latest rows, with a leading space. */
+    String shareLock();
+
+    /** Returns the statement that checks deferred constraints now, with its semicolon, or an empty string. */
+    default String checkConstraints() {
+        return "";
+    }
+
+    /**
+     * Makes the database end the open transaction if its node freezes, and end a statement for which nobody waits any
+     * longer. The caller must call {@link #removeLimits} before the connection returns to its pool.
+     */
+    default void limitTime(Connection connection, Duration timeout) throws SQLException {}
+
+    /** Limits each wait for a row lock in the open transaction. Call it after {@link #limitTime}. */
+    default void limitLockWaits(Connection connection, int seconds) throws SQLException {}
+
+    /** Removes the limits that would outlast the transaction. */
+    default void removeLimits(Connection connection) throws SQLException {}
+
+    /** Returns whether an error reports the end of a wait for a lock. */
+    default boolean isLockTimeout(SQLException error) {
+        return false;
+    }
+}

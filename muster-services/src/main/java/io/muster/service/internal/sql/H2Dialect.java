@@ -1,0 +1,31 @@
+package io.muster.service.internal.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** The dialect of H2, for unit tests. H2 has no shared row locks, so its fence does not wait for an earlier leader. */
+final class H2Dialect implements Dialect {
+    @Override
+    public String name() {
+        return "h2";
+    }
+
+    @Override
+    public boolean hasTable(Connection connection, String table) throws SQLException {
+        // H2 has three states for a missing table, and all start alike.
+        return Statements.succeeds(
+                connection,
+                e -> String.valueOf(e.getSQLState()).startsWith("42S0"),
+                "select 1 from " + table + " where 1 = 0");
+    }
+
+    @Override
+    public boolean insertIfAbsent(Connection connection, String insert, Object... values) throws SQLException {
+        return Statements.succeeds(connection, e -> "23505".equals(e.getSQLState()), insert, values);
+    }
+
+    @Override
+    public String shareLock() {
+        return "";
+    }
+}
