@@ -11,5 +11,8 @@ public enum Service {
     /** Durable workflows, jobs, queues and stored schedules, in the shards. */
     WORKFLOWS,
     /** Durable and transient topics. They also run {@link #LOCKS}, which elects the active consumers. */
-    TOPICS
+    TOPICS,
+
+    /** The transactional outbox. It also runs {@link #LOCKS}, which elects the node that relays leftover rows. */
+    OUTBOX
 }

@@ -8,10 +8,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ContextCarrier}s of one node, and the trace parent that travels with their values. Thread-safe. */
@@ -23,7 +26,9 @@ public final class CallContexts {
 
     private final List<ContextCarrier> carriers = new CopyOnWriteArrayList<>();
 
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Scope scope;
+    private volatile BooleanSupplier inTransaction = () -> false;
 
     /** A scope of the application's container. */
     public interface Scope {
@@ -68,6 +73,23 @@ public final class CallContexts {
             values.put(TRACE_PARENT, parent);
         }
         return values;
+    }
+
+    /** Sets the test of whether the calling thread has an active JTA transaction. */
+    public void useTransactions(BooleanSupplier active) {
+        inTransaction = active;
+    }
+
+    /** Warns, once for each kind of call, if the calling thread has a transaction that the call does not wait for. */
+    public void noteDirectCall(String kind) {
+        if (!warned.contains(kind) && inTransaction.getAsBoolean() && warned.add(kind)) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0926 a direct " + kind + " inside a transaction takes effect before the commit, and also"
+                            + " after a rollback: inject io.muster.service.outbox.Outbox and call its " + kind
+                            + ". This node reports only the first such call",
+                    new IllegalStateException("the call was made here"));
+        }
     }
 
     /** Sets the container's scope that carriers may need, such as a request context. */

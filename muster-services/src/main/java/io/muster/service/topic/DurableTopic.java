@@ -1,5 +1,6 @@
 package io.muster.service.topic;
 
+import java.lang.reflect.Type;
 import java.util.List;
 
 /**
@@ -56,4 +57,14 @@ public interface DurableTopic<T> {
 
     /** {@return the current offsets, size and consumers} */
     TopicStatus status();
+
+    /** {@return the name of the topic} */
+    default String name() {
+        throw new UnsupportedOperationException("this implementation has no name");
+    }
+
+    /** {@return the type of the messages} */
+    default Type messageType() {
+        throw new UnsupportedOperationException("this implementation has no message type");
+    }
 }

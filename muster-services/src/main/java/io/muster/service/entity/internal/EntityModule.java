@@ -133,6 +133,11 @@ public final class EntityModule implements ServiceModule {
         return Objects.requireNonNull(service, "the entities have not started");
     }
 
+    /** Sends a stored tell, once for each idempotency key. */
+    public void deliver(StoredTell tell, String idempotencyKey) {
+        tell.send(Objects.requireNonNull(service, "the entities have not started"), idempotencyKey);
+    }
+
     /** The shards have already ended the workers. */
     @Override
     public void stop() {}

@@ -47,6 +47,10 @@ final class EntityService implements ClusterEntities {
         return shards;
     }
 
+    CallContexts contexts() {
+        return registry.contexts();
+    }
+
     DirectClient direct() {
         return direct;
     }

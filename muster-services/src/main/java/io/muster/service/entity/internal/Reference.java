@@ -85,6 +85,37 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @Override
     public String tell(Tell<T> tell) {
+        Recorded recorded = recordOne(tell);
+        try {
+            return Objects.toString(send(recorded, true), "");
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new UndeclaredThrowableException(e);
+        }
+    }
+
+    /** Encodes a tell without sending it. */
+    StoredTell prepare(Tell<T> tell) {
+        Recorded recorded = recordOne(tell);
+        RpcMethod method = recorded.method();
+        if (!method.rpc().persisted()) {
+            throw misuse(method.name() + " of " + address
+                    + " is best effort, so the outbox cannot deliver it once: add persisted = true");
+        }
+        check(method, Turn.current() != null, List.of());
+        return new StoredTell(
+                model.type().shardGroup(),
+                address,
+                method.name(),
+                recorded.arguments(),
+                service.contexts().capture(service.shards().node().telemetry().tracer()),
+                options.key(),
+                options.delay(),
+                options.notBefore());
+    }
+
+    private Recorded recordOne(Tell<T> tell) {
         List<Recorded> calls = new ArrayList<>();
         try {
             tell.to(proxy((proxy, method, arguments) -> {
@@ -96,7 +127,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                 throw new IllegalArgumentException("a tell to " + address + " made " + calls.size()
                         + " calls, so none was sent: make exactly one");
             }
-            return Objects.toString(send(calls.getFirst(), true), "");
+            return calls.getFirst();
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -136,6 +167,10 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
+        // A persisted method sends its tells with its result, so they are in its transaction.
+        if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
+            service.contexts().noteDirectCall("tell");
+        }
         ShardId shard = service.locate(model, address.id());
         CallContexts.Values context = service.context(shard);
         if (!method.rpc().persisted()) {

@@ -10,6 +10,7 @@ import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.internal.TopicTables.Page;
 import io.muster.service.topic.internal.TopicTables.Stored;
+import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -82,5 +83,10 @@ record DurableView<T>(
     @Override
     public TopicStatus status() {
         return query(() -> tables.status(name, type.name()));
+    }
+
+    @Override
+    public Type messageType() {
+        return type.codec().type();
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.OverloadedException;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -131,6 +132,31 @@ public final class TopicModule implements ServiceModule, Topics {
                 .sorted()
                 .map(name -> tables.status(name, ""))
                 .toList());
+    }
+
+    /** Checks and encodes a message. It needs no quorum. */
+    @SuppressWarnings("unchecked") // built from the type of this topic
+    public <T> StoredPublication prepare(DurableTopic<T> topic, T message) {
+        MessageType<T> type = (MessageType<T>) type(topic.messageType());
+        return new StoredPublication(topic.name(), type.name(), type.encode(message));
+    }
+
+    /**
+     * Publishes a stored message, once for each idempotency key.
+     *
+     * @return why the topic has no room, which every repetition with this key returns too; empty after success
+     */
+    public Optional<String> publish(StoredPublication message, String idempotencyKey) {
+        Running on = running();
+        TopicReply reply = on.group.call(
+                new TopicCommand.Publish(message.topic(), message.type(), List.of(message.value()), on.totalMax),
+                on.group.options().withIdempotencyKey(idempotencyKey));
+        try {
+            reply.orThrow();
+            return Optional.empty();
+        } catch (OverloadedException full) {
+            return Optional.of(full.getMessage());
+        }
     }
 
     /** Returns whether a node runs each durable consumer, by topic and name. */

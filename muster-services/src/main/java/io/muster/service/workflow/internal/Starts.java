@@ -97,6 +97,7 @@ public final class Starts {
     /** Starts many jobs of one type; see {@link WorkflowEngine#startAll}. */
     public List<WorkflowEngine.Outcome> startAll(WorkflowType type, List<String> keys, List<StoredStart> starts) {
         WorkflowThread.forbid("Jobs");
+        catalog.contexts().noteDirectCall("enqueue");
         keys.forEach(key -> Names.check("job", key));
         List<WorkflowEngine.Outcome> outcomes = new ArrayList<>(engine.startAll(keys, starts));
         for (int i = 0; i < keys.size(); i++) {

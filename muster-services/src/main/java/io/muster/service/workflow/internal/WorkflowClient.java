@@ -69,6 +69,7 @@ public final class WorkflowClient implements Workflows {
     /** Starts a workflow or a job. The caller must know that the values have its types. */
     public <O extends @Nullable Object> WorkflowHandle<O> start(
             WorkflowType type, String key, @Nullable Object input, StartOptions options) {
+        catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
         return new Handle<>(type, key, starts.start(type, key, input, options));
     }
 
@@ -92,6 +93,7 @@ public final class WorkflowClient implements Workflows {
             @Nullable String idempotencyKey,
             StartOptions options) {
         WorkflowType workflow = catalog.require(type);
+        catalog.contexts().noteDirectCall("signal");
         WorkflowEngine target = engine();
         Names.check("workflow execution", key);
         Bytes encoded = encodeSignal(signal, value, idempotencyKey);
@@ -100,7 +102,13 @@ public final class WorkflowClient implements Workflows {
                 workflow, key, target.start(workflow, key, workflow.encodeInput(input), starts.launch(options, first)));
     }
 
-    private Bytes encodeSignal(String name, Object value, @Nullable String idempotencyKey) {
+    /** Sends an encoded signal, once for each idempotency key. */
+    public void deliverSignal(String type, String key, String name, Bytes value, String idempotencyKey) {
+        engine().signal(type, key, name, value, idempotencyKey);
+    }
+
+    /** Checks and encodes a signal. It needs no quorum. */
+    public Bytes encodeSignal(String name, Object value, @Nullable String idempotencyKey) {
         Names.check("signal", name);
         if (idempotencyKey != null) {
             Names.check("signal's idempotency key", idempotencyKey);
@@ -222,6 +230,7 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public void signal(String name, Object value, @Nullable String idempotencyKey) {
+            catalog.contexts().noteDirectCall("signal");
             engine().signal(type, key, name, encodeSignal(name, value, idempotencyKey), idempotencyKey);
         }
 

@@ -1,0 +1,16 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.service.entity.internal.EntityModule;
+import io.muster.service.topic.internal.TopicModule;
+import io.muster.service.workflow.internal.journal.WorkflowModule;
+import java.util.function.Supplier;
+
+/**
+ * The services that rows address. Each supplier throws {@link io.muster.ServiceException} if its service is not enabled.
+ *
+ * @param workflows gives the workflows and jobs
+ * @param entities gives the entities
+ * @param topics gives the topics
+ */
+public record Clients(
+        Supplier<WorkflowModule> workflows, Supplier<EntityModule> entities, Supplier<TopicModule> topics) {}

@@ -1,0 +1,170 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.sql.Database;
+import io.muster.service.internal.sql.Dialect;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the outbox's own statements, each on a connection that it holds only meanwhile. This class is thread-safe. */
+final class Connections {
+    private static final String TABLE = "muster_outbox";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Database database;
+    private final Host host;
+    private volatile boolean tableExists;
+    private @Nullable CompletableFuture<Boolean> creation;
+
+    /** Reads the current row of a result. */
+    interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    private interface Work<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    Connections(Database database, Host host) {
+        this.database = database;
+        this.host = host;
+    }
+
+    DataSource source() {
+        DataSource source = database.source();
+        if (source == null) {
+            throw new ServiceException(
+                    "MUSTER-0921",
+                    ServiceException.Reason.MISUSE,
+                    "the outbox has no database: set muster.sql.data-source, or call Services.useDataSource");
+        }
+        return source;
+    }
+
+    static ServiceException failed(Exception cause) {
+        ServiceException failure = new ServiceException(
+                "MUSTER-0922",
+                ServiceException.Reason.UNAVAILABLE,
+                "the database has failed a statement on " + TABLE + ": " + Names.shown(cause.toString(), 300));
+        failure.initCause(cause);
+        return failure;
+    }
+
+    /** Begins to create the table. Another thread does that, because DDL would commit the caller's transaction. */
+    synchronized CompletableFuture<Boolean> beginCreation() {
+        DataSource source = source();
+        if (creation == null || creation.isCompletedExceptionally()) {
+            CompletableFuture<Boolean> next = new CompletableFuture<>();
+            creation = next;
+            host.start("muster-outbox-table", () -> {
+                try (Connection connection = source.getConnection()) {
+                    database.requireTable(connection, TABLE);
+                    tableExists = true;
+                    next.complete(true);
+                } catch (SQLException | RuntimeException e) {
+                    next.completeExceptionally(failed(e));
+                }
+            });
+        }
+        return creation;
+    }
+
+    /** Waits until the table exists. */
+    void requireTable() {
+        if (!tableExists) {
+            CompletableFuture<Boolean> created = beginCreation();
+            if (!Waits.doneUninterruptibly(host, created, TIMEOUT)) {
+                throw failed(new TimeoutException("the table was not created within " + TIMEOUT
+                        + ". Its creation needs a free connection of the pool"));
+            }
+            Waits.result(created);
+        }
+    }
+
+    /** Like {@link #requireTable()}, but looks on a caller's connection first, which may be the last of its pool. */
+    void requireTable(Connection callers) throws SQLException {
+        var unused = source();
+        if (!tableExists && !Dialect.of(callers).hasTable(callers, TABLE)) {
+            requireTable();
+        }
+    }
+
+    /** Runs and commits a statement, and returns whether it has changed a row. */
+    boolean update(String sql, Object... values) {
+        return run(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                statement.setQueryTimeout((int) TIMEOUT.toSeconds());
+                return bind(statement, values).executeUpdate() > 0;
+            }
+        });
+    }
+
+    <T> List<T> query(String sql, Reader<T> reader, Object... values) {
+        return run(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                statement.setQueryTimeout((int) TIMEOUT.toSeconds());
+                try (ResultSet rows = bind(statement, values).executeQuery()) {
+                    List<T> all = new ArrayList<>();
+                    while (rows.next()) {
+                        all.add(reader.read(rows));
+                    }
+                    return all;
+                }
+            }
+        });
+    }
+
+    static PreparedStatement bind(PreparedStatement statement, Object... values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+        return statement;
+    }
+
+    private <T> T run(Work<T> work) {
+        requireTable();
+        try (Connection connection = source().getConnection()) {
+            if (database.transactions().active()) {
+                // An operator's call joins the transaction of its thread.
+                return work.run(connection);
+            }
+            boolean autoCommit = connection.getAutoCommit();
+            int timeout = connection.getNetworkTimeout();
+            connection.setAutoCommit(true);
+            // The timeout of a statement needs a server that still answers.
+            connection.setNetworkTimeout(
+                    Runnable::run, (int) TIMEOUT.multipliedBy(2).toMillis());
+            try {
+                return work.run(connection);
+            } finally {
+                restore(connection, autoCommit, timeout);
+            }
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Does not throw, because its error would hide the one that broke the connection. */
+    private static void restore(Connection connection, boolean autoCommit, int timeout) {
+        try {
+            connection.setNetworkTimeout(Runnable::run, timeout);
+            connection.setAutoCommit(autoCommit);
+        } catch (SQLException e) {
+            Driver.LOG.log(Level.DEBUG, "a connection was not reset", e);
+        }
+    }
+}

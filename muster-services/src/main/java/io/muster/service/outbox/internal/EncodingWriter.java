@@ -1,0 +1,77 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.service.entity.EntityRef;
+import io.muster.service.entity.internal.StoredTell;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.job.JobMethod;
+import io.muster.service.job.JobType;
+import io.muster.service.outbox.OutboxWriter;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.internal.Starts;
+import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.WorkflowModule;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link OutboxWriter}: it checks and encodes each call on the caller's thread, without a quorum. */
+abstract class EncodingWriter implements OutboxWriter {
+    private final Clients clients;
+
+    EncodingWriter(Clients clients) {
+        this.clients = clients;
+    }
+
+    /** Inserts a row in the caller's transaction. */
+    abstract void write(Effect effect);
+
+    private WorkflowModule workflows() {
+        WorkflowThread.forbid("the outbox");
+        return clients.workflows().get();
+    }
+
+    private Starts starts() {
+        return workflows().workflows().starts();
+    }
+
+    @Override
+    public <I extends @Nullable Object> void start(
+            Class<? extends WorkflowCode<I, ?>> type, String key, I input, StartOptions options) {
+        WorkflowType workflow = workflows().catalog().require(type);
+        write(new Effect.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)));
+    }
+
+    @Override
+    public <B, A extends @Nullable Object> String enqueue(JobMethod<B, A> method, A argument) {
+        return enqueue(workflows().jobs().<B, A>of(method), null, argument, StartOptions.DEFAULT);
+    }
+
+    @Override
+    public <A extends @Nullable Object> String enqueue(
+            JobType<A> job, @Nullable String key, A argument, StartOptions options) {
+        String name = key == null ? starts().newKey() : Names.check("job", key);
+        write(new Effect.Start(name, starts().prepare(workflows().jobs().typeOf(job), argument, options)));
+        return name;
+    }
+
+    @Override
+    public void signal(WorkflowExecution execution, String name, Object value) {
+        Bytes encoded = workflows().workflows().encodeSignal(name, value, null);
+        write(new Effect.Signal(execution.type(), execution.key(), name, encoded));
+    }
+
+    @Override
+    public <T> void tell(EntityRef<T> entity, EntityRef.Tell<T> tell) {
+        WorkflowThread.forbid("the outbox");
+        write(new Effect.Tell(StoredTell.of(entity, tell)));
+    }
+
+    @Override
+    public <T> void publish(DurableTopic<T> topic, T message) {
+        WorkflowThread.forbid("the outbox");
+        write(new Effect.Publish(clients.topics().get().prepare(topic, message)));
+    }
+}

@@ -1,0 +1,188 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.sql.Database;
+import io.muster.service.internal.sql.Transactions;
+import io.muster.service.outbox.ConnectionOutbox;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.outbox.OutboxDeadLetter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Outbox}: it writes rows in the callers' transactions, and tells the relay about them. */
+public final class OutboxClient extends EncodingWriter implements Outbox {
+    private static final int ROWS_MAX = 100_000;
+    private static final int PAGE_MAX = 1000;
+
+    private final Clients clients;
+    private final Database database;
+    private final Connections connections;
+    private final OutboxTable table;
+    private final Workers workers;
+    private final Host host;
+
+    /** The batch of each open JTA transaction that has written a row. */
+    private final Map<Object, Batch> open = new ConcurrentHashMap<>();
+
+    private volatile Supplier<Object> keys = Thread::currentThread;
+
+    /** The rows of one transaction. */
+    private final class Batch {
+        final String id = RowId.newBatch(host.clock().millis());
+        private final AtomicInteger size = new AtomicInteger();
+
+        void insert(Connection connection, Effect effect, String remedy) throws SQLException {
+            int position = size.getAndIncrement();
+            if (position >= ROWS_MAX) {
+                throw new ServiceException(
+                        "MUSTER-0923",
+                        ServiceException.Reason.INVALID,
+                        "a transaction can write at most " + ROWS_MAX + " rows to the outbox: commit in parts");
+            }
+            if (!table.insert(connection, new RowId(id, position), effect)) {
+                throw noTransaction("the connection is in auto-commit mode", remedy);
+            }
+        }
+    }
+
+    OutboxClient(
+            Clients clients,
+            Database database,
+            Connections connections,
+            OutboxTable table,
+            Workers workers,
+            Host host) {
+        super(clients);
+        this.clients = clients;
+        this.database = database;
+        this.connections = connections;
+        this.table = table;
+        this.workers = workers;
+        this.host = host;
+    }
+
+    /** Sets what identifies the transaction of the calling thread, which may suspend it or pass it to another. */
+    public void useTransactionKeys(Supplier<Object> next) {
+        keys = next;
+    }
+
+    private static ServiceException noTransaction(String fact, String remedy) {
+        return new ServiceException(
+                "MUSTER-0920",
+                ServiceException.Reason.MISUSE,
+                "the outbox needs a transaction, and " + fact + ": " + remedy);
+    }
+
+    @Override
+    void write(Effect effect) {
+        Transactions transactions = database.transactions();
+        if (!transactions.active()) {
+            throw noTransaction(
+                    "this thread has no active one",
+                    "call it in a @Transactional method, or use Outbox.on(connection)");
+        }
+        Batch batch = batchOf(transactions);
+        try (Connection connection = connections.source().getConnection()) {
+            batch.insert(
+                    connection,
+                    effect,
+                    "give Muster a data source that takes part in JTA, or use Outbox.on(connection)");
+        } catch (SQLException e) {
+            throw Connections.failed(e);
+        }
+    }
+
+    private Batch batchOf(Transactions transactions) {
+        Object key = keys.get();
+        Batch known = open.get(key);
+        if (known != null) {
+            return known;
+        }
+        Batch batch = new Batch();
+        transactions.afterCompletion(committed -> {
+            open.remove(key, batch);
+            if (committed) {
+                workers.submit(batch.id);
+            }
+        });
+        return Objects.requireNonNullElse(open.putIfAbsent(key, batch), batch);
+    }
+
+    @Override
+    public ConnectionOutbox on(Connection connection) {
+        return new OnConnection(Objects.requireNonNull(connection, "connection"));
+    }
+
+    private final class OnConnection extends EncodingWriter implements ConnectionOutbox {
+        private final Connection connection;
+        private @Nullable Batch batch;
+
+        OnConnection(Connection connection) {
+            super(clients);
+            this.connection = connection;
+        }
+
+        @Override
+        void write(Effect effect) {
+            Batch current = batch == null ? new Batch() : batch;
+            batch = current;
+            try {
+                current.insert(connection, effect, "call setAutoCommit(false) first");
+            } catch (SQLException e) {
+                throw Connections.failed(e);
+            }
+            workers.watch(current.id);
+        }
+
+        @Override
+        public void commit() throws SQLException {
+            Batch written = batch;
+            batch = null;
+            connection.commit();
+            if (written != null) {
+                workers.unwatch(written.id);
+                workers.submit(written.id);
+            }
+        }
+    }
+
+    @Override
+    public List<OutboxDeadLetter> deadLetters(String after, int limit) {
+        if (limit < 1 || limit > PAGE_MAX) {
+            throw new IllegalArgumentException("a page of " + limit + " dead letters: use 1 to " + PAGE_MAX);
+        }
+        RowId last = after.isEmpty()
+                ? new RowId("", 0)
+                : RowId.parse(after)
+                        .orElseThrow(() -> new IllegalArgumentException("'" + Names.shown(after, 60)
+                                + "' is not the id of a dead letter: use the last one of a page"));
+        return table.deadLetters(last, limit);
+    }
+
+    @Override
+    public boolean retry(String id) {
+        return repair(id, table::revive);
+    }
+
+    @Override
+    public boolean drop(String id) {
+        return repair(id, table::deleteDead);
+    }
+
+    private boolean repair(String id, Predicate<RowId> change) {
+        Optional<RowId> changed = RowId.parse(id).filter(change);
+        changed.ifPresent(row -> workers.submit(row.batch()));
+        return changed.isPresent();
+    }
+}

@@ -1,0 +1,165 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.Host;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.Stalls;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.sql.Database;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.schedule.ClusterSingletons;
+import io.muster.service.schedule.SingletonContext;
+import io.muster.spi.CommandHandler;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles the outbox of one node. It has no group, and is idle until the node has a database. */
+public final class OutboxModule implements ServiceModule {
+    private static final String SINGLETON = "muster-outbox";
+    private static final String RELAY = "the relay of the outbox";
+    private static final int SCAN_MAX = 500;
+    private static final Duration SCAN_AGAIN = Duration.ofMillis(50);
+    private static final Duration SURVEY_EVERY = Duration.ofSeconds(5);
+
+    private final Database database;
+    private final Clients clients;
+    private final Supplier<ClusterSingletons> singletons;
+    private final Stalls stalls;
+    private volatile @Nullable Running running;
+    private volatile OutboxTable.Survey survey = OutboxTable.Survey.EMPTY;
+    private boolean registered;
+    private long nextSurvey;
+
+    private record Running(
+            Host host,
+            Connections connections,
+            OutboxTable table,
+            Relay relay,
+            Workers workers,
+            Driver monitor,
+            OutboxClient client) {}
+
+    /** Creates the module; the locks must start before it. */
+    public OutboxModule(Database database, Clients clients, Supplier<ClusterSingletons> singletons, Stalls stalls) {
+        this.database = database;
+        this.clients = clients;
+        this.singletons = singletons;
+        this.stalls = stalls;
+    }
+
+    @Override
+    public Map<String, CommandHandler> handlers() {
+        return Map.of();
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        Host host = node.host();
+        Connections connections = new Connections(database, host);
+        OutboxTable table = new OutboxTable(connections, node.config().node().clusterName(), host);
+        Relay relay = new Relay(node, table, new Sender(clients, table));
+        Workers workers = new Workers(host, relay::relay);
+        // A JDBC driver may block for long, which the shared threads of the services must not.
+        Driver monitor = Driver.forUserCode(host, "muster-outbox-monitor");
+        running = new Running(
+                host,
+                connections,
+                table,
+                relay,
+                workers,
+                monitor,
+                new OutboxClient(clients, database, connections, table, workers, host));
+        node.telemetry().gauge("muster_outbox_rows", () -> survey.rows());
+        node.telemetry().gauge("muster_outbox_dead_letters", () -> survey.dead());
+        node.telemetry().gauge("muster_outbox_oldest_seconds", () -> {
+            OutboxTable.Oldest oldest = survey.oldest();
+            return oldest == null ? 0 : Math.max(0, host.clock().millis() - oldest.created()) / 1000;
+        });
+        nextSurvey = host.nanoTime();
+        workers.start();
+        monitor.start(this::monitor);
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running, "the outbox has not started");
+    }
+
+    /** Returns the outbox of the started node, and begins to create its table before a transaction needs it. */
+    public Outbox outbox() {
+        if (database.source() != null) {
+            var unused = running().connections().beginCreation();
+        }
+        return running().client();
+    }
+
+    private Duration monitor() {
+        Running on = running();
+        if (database.source() == null) {
+            return Driver.IDLE;
+        }
+        if (!registered) {
+            // The locks end the singleton when the node drains.
+            var unused = singletons.get().register(SINGLETON, this::recover);
+            registered = true;
+        }
+        try {
+            on.relay().deleteDelivered();
+            if (!Waits.left(on.host(), nextSurvey).isPositive()) {
+                report(on.table().survey());
+                nextSurvey = Waits.deadline(on.host(), SURVEY_EVERY);
+            }
+        } catch (ServiceException e) {
+            stalls.failed(RELAY, e.getMessage());
+        }
+        return Driver.IDLE;
+    }
+
+    /** Every node looks at the table, because there is no singleton while the cluster has no quorum. */
+    private void report(OutboxTable.Survey next) {
+        OutboxTable.Oldest before = survey.oldest();
+        OutboxTable.Oldest oldest = next.oldest();
+        survey = next;
+        if (oldest != null && before != null && oldest.id().equals(before.id())) {
+            stalls.failed(RELAY, oldest.text());
+        } else {
+            stalls.clear(RELAY);
+        }
+    }
+
+    /** Relays what is due. It keeps no cursor, so the order in which transactions commit does not matter. */
+    private void recover(SingletonContext context) throws InterruptedException {
+        Running on = running();
+        while (!context.cancelled()) {
+            boolean more = on.workers().busy();
+            try {
+                if (!more) {
+                    List<String> due = on.table().dueBatches(SCAN_MAX);
+                    due.forEach(on.workers()::submit);
+                    more = due.size() == SCAN_MAX;
+                }
+            } catch (ServiceException e) {
+                Driver.LOG.log(Level.DEBUG, "the outbox was not scanned", e);
+            }
+            context.sleep(more ? SCAN_AGAIN : Driver.IDLE);
+        }
+    }
+
+    @Override
+    public void drain(Duration grace) {
+        running().monitor().stop();
+        running().workers().drain(grace);
+        running().relay().stop();
+    }
+
+    @Override
+    public void stop() {
+        stalls.clear(RELAY);
+    }
+}

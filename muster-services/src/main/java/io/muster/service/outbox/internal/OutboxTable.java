@@ -1,0 +1,234 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.outbox.OutboxDeadLetter;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements on the rows of one cluster in {@code muster_outbox}. This class is thread-safe.
+ *
+ * <p>Every change names one row by its primary key and commits at once. The relay therefore never waits for a
+ * transaction of the application. Only the first row of a batch decides whether that batch is due or dead.
+ */
+final class OutboxTable {
+    /** The most rows that the relay reads at once. Each may have 256 KiB. */
+    static final int PAGE = 16;
+
+    /** How long the singleton leaves a row to the node that has written it, or that has begun an attempt. */
+    private static final Duration HEAD_START = Duration.ofSeconds(2);
+
+    /** No node postpones a row for this long, so a later time comes from a wrong clock. */
+    private static final Duration DUE_MAX = Duration.ofMinutes(1);
+
+    private static final int FAILURE_MAX = 900;
+    private static final String ROW = " where cluster_name = ? and batch = ? and seq = ?";
+    private static final String LIVE_ROW = ROW + " and due is not null and key_number = ?";
+    private static final String SAME_BATCH =
+            " from muster_outbox other where other.cluster_name = o.cluster_name and other.batch = o.batch";
+    private static final String FIRST = " and not exists (select 1" + SAME_BATCH + " and other.seq < o.seq)";
+
+    private final Connections connections;
+    private final String cluster;
+    private final Host host;
+
+    /** The oldest row that the relay could send, with a text on why it is still there. */
+    record Oldest(RowId id, long created, String text) {}
+
+    /** The numbers of all rows and of the dead letters among them. */
+    record Survey(long rows, long dead, @Nullable Oldest oldest) {
+        static final Survey EMPTY = new Survey(0, 0, null);
+    }
+
+    OutboxTable(Connections connections, String cluster, Host host) {
+        this.connections = connections;
+        this.cluster = cluster;
+        this.host = host;
+    }
+
+    private long now() {
+        return host.clock().millis();
+    }
+
+    /** Inserts a row in a caller's transaction. It returns false, and inserts nothing, in auto-commit mode. */
+    boolean insert(Connection connection, RowId id, Effect effect) throws SQLException {
+        connections.requireTable(connection);
+        try (PreparedStatement insert = connection.prepareStatement("insert into muster_outbox (cluster_name, batch,"
+                + " seq, kind, target, payload, created, due) values (?, ?, ?, ?, ?, ?, ?, ?)")) {
+            // Some pools enlist a connection in the JTA transaction only with its first statement.
+            if (connection.getAutoCommit()) {
+                return false;
+            }
+            long now = now();
+            byte[] payload = Effect.CODEC.encode(effect);
+            long due = now + HEAD_START.toMillis();
+            Connections.bind(
+                            insert,
+                            cluster,
+                            id.batch(),
+                            id.position(),
+                            effect.kind(),
+                            effect.target(),
+                            payload,
+                            now,
+                            due)
+                    .executeUpdate();
+            return true;
+        }
+    }
+
+    List<Row> firstRows(String batch) {
+        return connections.query(
+                "select seq, kind, target, payload, created, key_number, doubt_since, due from muster_outbox"
+                        + " where cluster_name = ? and batch = ? order by seq limit " + PAGE,
+                row -> new Row(
+                        new RowId(batch, row.getInt(1)),
+                        row.getString(2) + " " + row.getString(3),
+                        Bytes.of(row.getBytes(4)),
+                        row.getLong(5),
+                        row.getInt(6),
+                        row.getLong(7),
+                        row.getObject(8) == null),
+                cluster,
+                batch);
+    }
+
+    /** Returns the batches whose first row is due, the longest due first. */
+    List<String> dueBatches(int limit) {
+        long now = now();
+        return connections.query(
+                "select batch from muster_outbox o where cluster_name = ? and (due <= ? or due > ?)" + FIRST
+                        + " order by due limit " + limit,
+                row -> row.getString(1),
+                cluster,
+                now,
+                now + DUE_MAX.toMillis());
+    }
+
+    /** Records an attempt as being in doubt, or returns false if the row is gone, dead or has another key. */
+    boolean beginAttempt(Row row) {
+        long now = now();
+        return connections.update(
+                "update muster_outbox set doubt_since = case when doubts = 0 then ? else doubt_since end,"
+                        + " doubts = doubts + 1, due = ?" + LIVE_ROW,
+                now,
+                now + HEAD_START.toMillis(),
+                cluster,
+                row.id().batch(),
+                row.id().position(),
+                row.keyNumber());
+    }
+
+    /** Ends an attempt that has failed for now. */
+    void postpone(Row row, Sender.Result result, Duration delay) {
+        // MySQL assigns from left to right, so doubt_since must come before the count that it reads.
+        String outcome =
+                switch (result.verdict()) {
+                    case LATER ->
+                        "doubt_since = case when doubts = 1 then 0 else doubt_since end, doubts = doubts - 1, ";
+                    case KEY_SPENT -> "doubt_since = 0, doubts = 0, key_number = key_number + 1, ";
+                    default -> "";
+                };
+        connections.update(
+                "update muster_outbox set " + outcome + "due = ?, failure = ?" + LIVE_ROW,
+                now() + delay.toMillis(),
+                Names.shown(result.reason(), FAILURE_MAX),
+                cluster,
+                row.id().batch(),
+                row.id().position(),
+                row.keyNumber());
+    }
+
+    /** Makes a row a dead letter, or returns false if another node has decided about it. */
+    boolean bury(Row row, String reason) {
+        return connections.update(
+                "update muster_outbox set due = null, failure = ?" + LIVE_ROW,
+                Names.shown(reason, FAILURE_MAX),
+                cluster,
+                row.id().batch(),
+                row.id().position(),
+                row.keyNumber());
+    }
+
+    /** Makes a dead letter due. It gets a new key, because the cluster keeps the refusal under the old one. */
+    boolean revive(RowId id) {
+        return connections.update(
+                "update muster_outbox set due = ?, failure = null, doubt_since = 0, doubts = 0,"
+                        + " key_number = key_number + 1" + ROW + " and due is null",
+                now(),
+                cluster,
+                id.batch(),
+                id.position());
+    }
+
+    boolean delete(RowId id) {
+        return connections.update("delete from muster_outbox" + ROW, cluster, id.batch(), id.position());
+    }
+
+    boolean deleteDead(RowId id) {
+        return connections.update(
+                "delete from muster_outbox" + ROW + " and due is null", cluster, id.batch(), id.position());
+    }
+
+    /** Returns whether another batch has the start of an execution. */
+    boolean hasStart(String target, String exceptBatch) {
+        return !connections
+                .query(
+                        "select 1 from muster_outbox where cluster_name = ? and kind = ? and target = ?"
+                                + " and batch <> ? limit 1",
+                        row -> true,
+                        cluster,
+                        Effect.START,
+                        target,
+                        exceptBatch)
+                .isEmpty();
+    }
+
+    List<OutboxDeadLetter> deadLetters(RowId after, int limit) {
+        return connections.query(
+                "select batch, seq, kind, target, created, failure, (select count(*)" + SAME_BATCH
+                        + " and other.seq > o.seq) from muster_outbox o where cluster_name = ? and due is null"
+                        + " and (batch > ? or (batch = ? and seq > ?)) order by batch, seq limit " + limit,
+                row -> new OutboxDeadLetter(
+                        new RowId(row.getString(1), row.getInt(2)).toString(),
+                        row.getString(3),
+                        row.getString(4),
+                        Instant.ofEpochMilli(row.getLong(5)),
+                        Objects.toString(row.getString(6), ""),
+                        row.getInt(7)),
+                cluster,
+                after.batch(),
+                after.batch(),
+                after.position());
+    }
+
+    Survey survey() {
+        Survey counts = connections
+                .query(
+                        "select count(*), count(*) - count(due) from muster_outbox where cluster_name = ?",
+                        row -> new Survey(row.getLong(1), row.getLong(2), null),
+                        cluster)
+                .getFirst();
+        if (counts.rows() == counts.dead()) {
+            return counts;
+        }
+        List<Oldest> oldest = connections.query(
+                "select batch, seq, created, kind, target, failure from muster_outbox o where cluster_name = ?"
+                        + " and due is not null" + FIRST + " order by batch limit 1",
+                row -> new Oldest(
+                        new RowId(row.getString(1), row.getInt(2)),
+                        row.getLong(3),
+                        row.getString(4) + " " + row.getString(5) + " waits: "
+                                + Objects.toString(row.getString(6), "no attempt has ended")),
+                cluster);
+        return new Survey(counts.rows(), counts.dead(), oldest.isEmpty() ? null : oldest.getFirst());
+    }
+}

@@ -1,0 +1,112 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.ServiceException;
+import io.muster.codec.MalformedValueException;
+import io.muster.service.internal.UserFailures;
+import io.muster.service.workflow.internal.WorkflowClient;
+import java.util.Objects;
+import java.util.Set;
+
+/** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
+final class Sender {
+    /** These describe the configuration of one node, so another node may succeed. */
+    private static final Set<String> FAULTS_OF_A_NODE = Set.of("MUSTER-0801", "MUSTER-0850", "MUSTER-0851");
+
+    private final Clients clients;
+    private final OutboxTable table;
+
+    /** How an attempt has ended. */
+    enum Verdict {
+        DONE,
+
+        /** It had no effect, and a later one can succeed. */
+        LATER,
+
+        /** Like {@link #LATER}, but the cluster keeps the refusal under the idempotency key. */
+        KEY_SPENT,
+
+        /** It may have had its effect. */
+        UNKNOWN,
+
+        /** Every repetition would fail in the same way. */
+        REFUSED
+    }
+
+    record Result(Verdict verdict, String reason) {
+        static final Result DONE = new Result(Verdict.DONE, "");
+    }
+
+    Sender(Clients clients, OutboxTable table) {
+        this.clients = clients;
+        this.table = table;
+    }
+
+    Result send(Row row) {
+        try {
+            return apply(
+                    Objects.requireNonNull(Effect.CODEC.decode(row.payload().array())), row);
+        } catch (MalformedValueException e) {
+            return new Result(
+                    Verdict.REFUSED,
+                    "MUSTER-0927 this release cannot decode the row: retry it when all nodes run the release that"
+                            + " has written it");
+        } catch (MusterException e) {
+            Verdict temporary = e.outcome() == Outcome.DEFINITE ? Verdict.LATER : Verdict.UNKNOWN;
+            return new Result(isFinal(e) ? Verdict.REFUSED : temporary, e.getMessage());
+        } catch (RuntimeException e) {
+            return new Result(Verdict.UNKNOWN, UserFailures.describe(e));
+        }
+    }
+
+    private static boolean isFinal(MusterException e) {
+        return e instanceof ServiceException
+                ? !e.retryable() && !FAULTS_OF_A_NODE.contains(e.code())
+                : e instanceof CommandRejectedException || e instanceof IdempotencyConflictException;
+    }
+
+    private Result apply(Effect effect, Row row) {
+        String once = row.idempotencyKey();
+        switch (effect) {
+            case Effect.Start it -> workflows().starts().start(it.start(), it.key(), once);
+            case Effect.Tell it -> clients.entities().get().deliver(it.tell(), once);
+            case Effect.Signal it -> {
+                return signal(it, row);
+            }
+            case Effect.Publish it -> {
+                return clients.topics()
+                        .get()
+                        .publish(it.message(), once)
+                        .map(full -> new Result(Verdict.KEY_SPENT, full))
+                        .orElse(Result.DONE);
+            }
+        }
+        return Result.DONE;
+    }
+
+    private WorkflowClient workflows() {
+        return clients.workflows().get().workflows();
+    }
+
+    /** Transactions are relayed in any order, so a signal must wait for a start that another one has committed. */
+    private Result signal(Effect.Signal signal, Row row) {
+        Runnable send = () -> workflows()
+                .deliverSignal(signal.type(), signal.key(), signal.name(), signal.value(), row.idempotencyKey());
+        try {
+            send.run();
+        } catch (ServiceException e) {
+            if (e.reason() != ServiceException.Reason.NOT_FOUND) {
+                throw e;
+            }
+            if (table.hasStart(signal.target(), row.id().batch())) {
+                return new Result(Verdict.LATER, "the start of its execution is still in the outbox");
+            }
+            // The start may have been relayed since the first attempt.
+            send.run();
+        }
+        return Result.DONE;
+    }
+}

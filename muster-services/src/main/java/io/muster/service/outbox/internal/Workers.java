@@ -1,0 +1,146 @@
+package io.muster.service.outbox.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.Waits;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the relay for batches, each on one thread at a time. It has threads only while there is work. A batch that finds
+ * no room here stays in the table, where the singleton finds it. This class is thread-safe.
+ */
+final class Workers {
+    private static final int THREADS_MAX = 32;
+    private static final int BATCHES_MAX = 10_000;
+    private static final Duration FIRST_LOOK = Duration.ofMillis(20);
+
+    /** The singleton is as fast as a longer interval. */
+    private static final Duration LOOK_MAX = Duration.ofSeconds(1);
+
+    private final Host host;
+    private final Predicate<String> relay;
+    private final Driver watcher;
+    private final Set<String> waiting = new LinkedHashSet<>();
+    private final Set<String> running = new HashSet<>();
+    private final Map<String, Watch> watched = new LinkedHashMap<>();
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private int threads;
+    private boolean draining;
+
+    private record Watch(long at, Duration interval) {}
+
+    /** Creates the workers of a relay, which returns whether it has found rows of a batch. */
+    Workers(Host host, Predicate<String> relay) {
+        this.host = host;
+        this.relay = relay;
+        this.watcher = new Driver(host, "muster-outbox-watch");
+    }
+
+    void start() {
+        watcher.start(this::look);
+    }
+
+    /** Relays a batch soon. If that is under way, it is repeated, because it may have looked before the commit. */
+    void submit(String batch) {
+        synchronized (this) {
+            if (draining || waiting.size() >= BATCHES_MAX || !waiting.add(batch) || threads == THREADS_MAX) {
+                return;
+            }
+            threads++;
+        }
+        host.start("muster-outbox", this::work);
+    }
+
+    /** Returns whether every thread has further work. */
+    synchronized boolean busy() {
+        return waiting.size() >= THREADS_MAX;
+    }
+
+    /** Looks for a batch at growing intervals, because the application does not report its commit. */
+    void watch(String batch) {
+        synchronized (this) {
+            if (watched.size() >= BATCHES_MAX) {
+                return;
+            }
+            watched.put(batch, new Watch(Waits.deadline(host, FIRST_LOOK), FIRST_LOOK));
+        }
+        watcher.wake();
+    }
+
+    synchronized void unwatch(String batch) {
+        watched.remove(batch);
+    }
+
+    private Duration look() {
+        List<String> due = new ArrayList<>();
+        Duration next = Driver.IDLE;
+        synchronized (this) {
+            for (Map.Entry<String, Watch> entry : watched.entrySet()) {
+                if (!Waits.left(host, entry.getValue().at()).isPositive()) {
+                    due.add(entry.getKey());
+                    Duration interval = entry.getValue().interval().multipliedBy(2);
+                    entry.setValue(new Watch(Waits.deadline(host, interval), interval));
+                }
+                next = Waits.min(next, Waits.left(host, entry.getValue().at()));
+            }
+            watched.values().removeIf(watch -> watch.interval().compareTo(LOOK_MAX) > 0);
+        }
+        due.forEach(this::submit);
+        return Waits.max(next, Duration.ofMillis(1));
+    }
+
+    private void work() {
+        for (String batch = next(null); batch != null; batch = next(batch)) {
+            try {
+                if (relay.test(batch)) {
+                    unwatch(batch);
+                }
+            } catch (Throwable e) {
+                // The rows stay in the table, and the monitor reports a failure that lasts.
+                UserFailures.log(e instanceof MusterException ? Level.DEBUG : Level.WARNING, "the outbox failed", e);
+            }
+        }
+    }
+
+    private synchronized @Nullable String next(@Nullable String finished) {
+        running.remove(finished);
+        for (String batch : waiting) {
+            if (running.add(batch)) {
+                waiting.remove(batch);
+                return batch;
+            }
+        }
+        if (--threads == 0 && draining) {
+            drained.complete(true);
+        }
+        return null;
+    }
+
+    /** Takes no more batches, and waits for those that it has. */
+    void drain(Duration grace) {
+        watcher.stop();
+        synchronized (this) {
+            draining = true;
+            if (threads == 0) {
+                return;
+            }
+        }
+        Waits.doneUninterruptibly(host, drained, grace);
+        synchronized (this) {
+            waiting.clear();
+        }
+    }
+}
