@@ -22,6 +22,9 @@ import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.job.Jobs;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.lock.Locks;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.outbox.internal.Clients;
+import io.muster.service.outbox.internal.OutboxModule;
 import io.muster.service.queue.Queues;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -92,11 +95,12 @@ public final class Services implements AutoCloseable {
         this.database = new Database(config);
         this.sql = new JdbcSteps(config.node().clusterName());
         this.closedWorkflows = new ClosedStore(config);
+        contexts.useTransactions(() -> database.transactions().active());
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
         }
         this.backups = BackupSchedule.of(config);
-        if (backups.isPresent() || services.contains(Service.TOPICS)) {
+        if (backups.isPresent() || services.contains(Service.TOPICS) || services.contains(Service.OUTBOX)) {
             modules.computeIfAbsent(Service.LOCKS, this::create);
         }
     }
@@ -110,6 +114,15 @@ public final class Services implements AutoCloseable {
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
             case ENTITIES -> new EntityModule(shardModule(), sql, contexts);
             case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts, stalls);
+            case OUTBOX ->
+                new OutboxModule(
+                        database,
+                        new Clients(
+                                () -> module(Service.WORKFLOWS, WorkflowModule.class),
+                                () -> module(Service.ENTITIES, EntityModule.class),
+                                () -> module(Service.TOPICS, TopicModule.class)),
+                        this::singletons,
+                        stalls);
         };
     }
 
@@ -268,6 +281,11 @@ public final class Services implements AutoCloseable {
     /** {@return the stored schedules; needs {@link Service#WORKFLOWS}} */
     public StoredSchedules storedSchedules() {
         return module(Service.WORKFLOWS, WorkflowModule.class).schedules();
+    }
+
+    /** {@return the transactional outbox; needs {@link Service#OUTBOX} and a database} */
+    public Outbox outbox() {
+        return module(Service.OUTBOX, OutboxModule.class).outbox();
     }
 
     /** {@return where to register the code of workflows; needs {@link Service#WORKFLOWS}} */
