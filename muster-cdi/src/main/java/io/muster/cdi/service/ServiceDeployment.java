@@ -47,6 +47,7 @@ public final class ServiceDeployment {
         bindings.add(new AdoptionBinding());
         bindings.add(new WorkflowBinding());
         bindings.add(new JobBinding());
+        bindings.add(new OutboxBinding());
         return bindings;
     }
 
@@ -61,6 +62,7 @@ public final class ServiceDeployment {
         beans.add(AdoptionInterceptor.class);
         beans.add(AdoptedLocks.class);
         beans.add(WorkflowProducers.class);
+        beans.add(OutboxProducers.class);
         beans.add(ActivityInterceptor.class);
         beans.add(ActivityMethods.class);
         beans.add(ContextCarriers.class);
