@@ -93,7 +93,7 @@ public final class Services implements AutoCloseable {
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
         this.database = new Database(config);
-        this.sql = new JdbcSteps(config.node().clusterName());
+        this.sql = new JdbcSteps(config.node().clusterName(), database);
         this.closedWorkflows = new ClosedStore(config);
         contexts.useTransactions(() -> database.transactions().active());
         for (Service service : services) {
@@ -334,7 +334,6 @@ public final class Services implements AutoCloseable {
      */
     public void useDataSource(DataSource database) {
         this.database.use(Objects.requireNonNull(database, "database"));
-        sql.use(database);
     }
 
     /** {@return the application's database and transactions; for Muster's own modules, and not part of the API} */

@@ -191,7 +191,8 @@ final class ActivityHost implements DynamicActivity {
      * row, which a failure takes too: the first outcome stands, and a later one cannot commit.
      */
     private SqlSteps.Result withSql(RunningAttempt attempt, String row) {
-        SqlSteps.Step step = new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout());
+        SqlSteps.Step step =
+                new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout(), null, attempt.type.transactional());
         SqlSteps.Result result = sql.run(
                 step,
                 connection -> attempt.success(attempt.type.attempt(

@@ -27,6 +27,7 @@ public final class Inspection {
     private final Problems problems;
     private final Set<Service> enabled = EnumSet.noneOf(Service.class);
     private final List<String> databaseUsers = new ArrayList<>();
+    private final List<String> problemsWithoutJta = new ArrayList<>();
 
     Inspection(MusterConfig config, Function<String, Optional<String>> properties, Problems problems) {
         this.config = config;
@@ -58,6 +59,16 @@ public final class Inspection {
      */
     void requireDatabase(int code, String where, String what) {
         databaseUsers.add("MUSTER-" + code + " " + where + ": " + what);
+    }
+
+    /** Records a method with {@code sql = true} and {@code @Transactional}. The start fails without JTA. */
+    void requireTransactions(int code, String where) {
+        problemsWithoutJta.add("MUSTER-" + code + " " + where + ": has sql = true and @Transactional, but the runtime"
+                + " has no transaction manager. Add its JTA support, or remove the annotation and use connection()");
+    }
+
+    List<String> problemsWithoutJta() {
+        return problemsWithoutJta;
     }
 
     List<String> databaseUsers() {

@@ -11,10 +11,13 @@ import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import jakarta.transaction.Transactional;
 import jakarta.transaction.UserTransaction;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +47,14 @@ final class JtaTransactions implements Transactions {
                 .or(() -> ContainerLookup.jndi(UserTransaction.class, "java:comp/UserTransaction"))
                 .or(() -> ContainerLookup.find(container, UserTransaction.class));
         return registry.isPresent() && control.isPresent() ? new JtaTransactions(registry.get(), control.get()) : NONE;
+    }
+
+    /** Returns the type of a method's {@code @Transactional} if it does not join the caller's transaction. */
+    static Optional<String> apart(Class<?> bean, Method method) {
+        return Optional.ofNullable(method.getAnnotation(Transactional.class))
+                .or(() -> Optional.ofNullable(bean.getAnnotation(Transactional.class)))
+                .map(annotation -> annotation.value().name())
+                .filter(Set.of("REQUIRES_NEW", "NOT_SUPPORTED", "NEVER")::contains);
     }
 
     @Override

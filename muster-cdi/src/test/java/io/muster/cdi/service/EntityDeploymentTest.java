@@ -11,6 +11,7 @@ import io.muster.service.entity.Rpc;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import jakarta.transaction.Transactional;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ class EntityDeploymentTest {
         default void unstored() {}
 
         @Rpc(persisted = true, sql = true)
+        @Transactional(Transactional.TxType.NEVER)
         default void book() {}
 
         @Rpc
@@ -98,7 +100,7 @@ class EntityDeploymentTest {
                 "1647 WrongEntity.idle: ",
                 "1648 Client.none: ",
                 "1648 Client.direct: ",
-                "1649 WrongEntity.book: has sql = true but no database")) {
+                "1649 WrongEntity.book: has sql = true and @Transactional(NEVER)")) {
             assertTrue(message.contains(expected), expected + " in " + message);
         }
     }

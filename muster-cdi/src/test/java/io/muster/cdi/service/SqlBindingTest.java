@@ -12,8 +12,11 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import jakarta.transaction.Transactional;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +85,51 @@ class SqlBindingTest {
                         directory.toString()),
                 LedgerEntity.class,
                 Databases.class);
+    }
+
+    @ClusterEntity
+    @Transactional
+    static class JpaEntity implements Ledger {}
+
+    /** A default data source of a product that Muster does not support. */
+    @ApplicationScoped
+    static class Unsupported {
+        @Produces
+        DataSource source() {
+            DatabaseMetaData product = answering(DatabaseMetaData.class, "Apache Derby");
+            return answering(DataSource.class, answering(Connection.class, product));
+        }
+
+        private static <T> T answering(Class<T> type, Object answer) {
+            return type.cast(Proxy.newProxyInstance(
+                    Unsupported.class.getClassLoader(),
+                    new Class<?>[] {type},
+                    (proxy, method, arguments) ->
+                            method.getDeclaringClass() == Object.class ? method.invoke(answer, arguments) : answer));
+        }
+    }
+
+    private Container withoutKey(Class<?>... beans) {
+        return Container.with(Map.of("muster.shards", "1", "muster.data.dir", directory.toString()), beans);
+    }
+
+    private void assertRefused(String expected, Class<?>... beans) {
+        String message =
+                assertThrows(RuntimeException.class, () -> withoutKey(beans)).getMessage();
+        assertTrue(message.contains(expected), message);
+    }
+
+    @Test
+    void theDefaultDataSourceIsCheckedOnlyIfSomethingUsesIt() {
+        assertRefused("MUSTER-0874 the data source connects to Apache Derby", LedgerEntity.class, Unsupported.class);
+        assertRefused("MUSTER-1649 LedgerEntity.book: has sql = true but no database", LedgerEntity.class);
+        assertRefused("several DataSource beans", LedgerEntity.class, Databases.class);
+        withoutKey(Unsupported.class).close();
+    }
+
+    @Test
+    void aTransactionalStepNeedsATransactionManager() {
+        assertRefused("MUSTER-1649 JpaEntity.book: has sql = true and @Transactional, but", JpaEntity.class);
     }
 
     @Test

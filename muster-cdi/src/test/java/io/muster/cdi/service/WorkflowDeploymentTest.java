@@ -12,6 +12,7 @@ import io.muster.service.workflow.WorkflowContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import jakarta.transaction.Transactional;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -80,6 +81,7 @@ class WorkflowDeploymentTest {
         }
 
         @Activity(sql = true)
+        @Transactional(Transactional.TxType.REQUIRES_NEW)
         void book() {}
 
         @Activity
@@ -109,7 +111,7 @@ class WorkflowDeploymentTest {
                 "1672 Chores.opaque: ",
                 "1672 Chores.later: Chores.later returns a future",
                 "1672 Chores.twin: another activity has the name",
-                "1674 Chores.book: has sql = true but no database",
+                "1674 Chores.book: has sql = true and @Transactional(REQUIRES_NEW)",
                 "1675 Careless.run: calls Thread.join in Careless.run",
                 "1675 Careless.run: calls UUID.randomUUID in Careless.run",
                 "1675 Careless.run: calls Instant.now in Careless.stamp. Use WorkflowContext.now()",

@@ -128,7 +128,8 @@ final class Delivery implements Activation.Job {
                 leader.token(),
                 SQL_PREFIX + message.id(),
                 MusterConfig.duration(method.rpc().sqlTimeout()),
-                operation());
+                operation(),
+                method.transactional());
         while (true) {
             Turn turn = newTurn();
             SqlSteps.Result result = worker.sql().run(step, connection -> {

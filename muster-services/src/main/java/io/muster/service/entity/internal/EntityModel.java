@@ -6,11 +6,13 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeVariables;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
+import io.muster.service.internal.sql.Transactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -110,13 +112,24 @@ public final class EntityModel {
                     component,
                     codecs.arguments(method, variables.resolve(method.getGenericParameterTypes()), names, where),
                     result == void.class ? null : codecs.of(variables.resolve(result), where + ": result"),
-                    codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where));
+                    codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where),
+                    rpc.sql() && transactional(method));
             method.setAccessible(true);
             byName.put(name, checked);
             byMethod.put(method, checked);
         } catch (NotEncodableException e) {
             problems.error(1645, where, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** A method that implements a generic one has a bridge with the declared parameters and the same annotations. */
+    private boolean transactional(Method declared) {
+        return type.classes().stream()
+                .filter(declared.getDeclaringClass()::isAssignableFrom)
+                .anyMatch(member -> Stream.of(member.getMethods())
+                        .anyMatch(method -> method.getName().equals(declared.getName())
+                                && Arrays.equals(method.getParameterTypes(), declared.getParameterTypes())
+                                && Transactions.declaredOn(member, method)));
     }
 
     private static @Nullable String misuse(Method method, Rpc rpc) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param arguments the codec of its arguments
  * @param result the codec of its result or of the elements of its stream; null if it is void
  * @param failures the codec of its exceptions
+ * @param transactional whether its implementation has {@code @Transactional}
  */
 record RpcMethod(
         String name,
@@ -34,7 +35,8 @@ record RpcMethod(
         int component,
         ArgumentsCodec arguments,
         @Nullable TypeCodec<Object> result,
-        FailureCodec failures) {
+        FailureCodec failures,
+        boolean transactional) {
     /** The largest arguments, result, element or saved state. */
     static final int BYTES_MAX = 256 << 10;
 

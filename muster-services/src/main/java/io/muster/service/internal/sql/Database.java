@@ -57,6 +57,11 @@ public final class Database {
         return source;
     }
 
+    /** Returns whether the program has JTA. */
+    public boolean hasTransactions() {
+        return !transactions.equals(Transactions.NONE);
+    }
+
     /** Returns the container's transactions. */
     public Transactions transactions() {
         return transactions;

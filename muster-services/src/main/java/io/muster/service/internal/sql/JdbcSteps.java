@@ -5,6 +5,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import java.lang.System.Logger.Level;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -25,22 +26,24 @@ public final class JdbcSteps implements SqlSteps {
     private final Map<String, Long> dueAt = new ConcurrentHashMap<>();
     private final String cluster;
     private volatile @Nullable Host host;
-    private volatile @Nullable DataSource source;
+    private final Database database;
     private volatile boolean tablesExist;
+    private volatile @Nullable DataSource sharing;
 
-    /** Creates the steps of a cluster, still without a host and a database. */
-    public JdbcSteps(String cluster) {
+    /** What to do with a step whose row this transaction has inserted. */
+    private interface Claimed {
+        Result run(String key) throws SQLException;
+    }
+
+    /** Creates the steps of a cluster, still without a host. They stall while the database has no data source. */
+    public JdbcSteps(String cluster, Database database) {
         this.cluster = cluster;
+        this.database = database;
     }
 
     /** Sets the threads and clocks. */
     public void start(Host nodeHost) {
         host = nodeHost;
-    }
-
-    /** Sets the database. Until then all steps stall. */
-    public void use(DataSource database) {
-        source = database;
     }
 
     private Host host() {
@@ -49,13 +52,20 @@ public final class JdbcSteps implements SqlSteps {
 
     @Override
     public Result run(Step step, Work work) {
-        DataSource database = source;
+        DataSource source = database.source();
         Result result;
-        if (database == null) {
+        if (source == null) {
             result = new Stalled("there is no database: set muster.sql.data-source, or call Services.useDataSource");
+        } else if (step.transactional() && database.hasTransactions()) {
+            result = inContainer(source, step, work);
         } else {
             SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
-            result = attempt.run(database, tables -> prepared(tables, step, attempt, work));
+            result = attempt.run(source, tables -> {
+                Result prepared = prepare(tables, step);
+                return prepared instanceof Committed
+                        ? claim(tables, step, key -> attempt.perform(tables, key, step.operation(), work))
+                        : prepared;
+            });
         }
         if (result instanceof Stalled stalled && due("warning", WARN_EVERY)) {
             Driver.LOG.log(
@@ -64,10 +74,49 @@ public final class JdbcSteps implements SqlSteps {
         return result;
     }
 
-    private Result prepared(EffectTables tables, Step step, SqlAttempt attempt, Work work) throws SQLException {
-        String shard = cluster + "/" + step.shard();
+    private Result inContainer(DataSource source, Step step, Work work) {
+        if (!tablesExist || fences.getOrDefault(shard(step), 0L) < step.token()) {
+            // These statements commit by themselves, so they run before the container's transaction.
+            Result prepared = new SqlAttempt(host(), step.timeout()).run(source, tables -> prepare(tables, step));
+            if (!(prepared instanceof Committed)) {
+                return prepared;
+            }
+        }
+        SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
+        return attempt.runIn(
+                database.transactions(),
+                source,
+                tables -> claim(tables, step, key -> {
+                    requireSharing(source, key);
+                    return attempt.perform(tables, key, step.operation(), work);
+                }),
+                // The claim waits for a commit that is under way. If it gets the row, nothing has committed.
+                cause -> new SqlAttempt(host(), step.timeout())
+                        .run(source, tables -> claim(tables, step, key -> new Failed(cause))));
+    }
+
+    /** A pool outside of JTA may also turn auto-commit off, and the outcome would then never commit. */
+    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
+    private void requireSharing(DataSource source, String key) throws SQLException {
+        if (sharing != source) {
+            try (Connection other = source.getConnection()) {
+                if (!EffectTables.sees(other, key)) {
+                    throw SqlAttempt.notEnlisted();
+                }
+            }
+            sharing = source;
+        }
+    }
+
+    private String shard(Step step) {
+        return cluster + "/" + step.shard();
+    }
+
+    /** Creates the tables and raises the fence, if necessary. */
+    private Result prepare(EffectTables tables, Step step) throws SQLException {
+        String shard = shard(step);
         if (!tablesExist) {
-            tables.create();
+            tables.create(database);
             tablesExist = true;
         }
         if (fences.getOrDefault(shard, 0L) < step.token()) {
@@ -76,6 +125,11 @@ public final class JdbcSteps implements SqlSteps {
             }
             fences.merge(shard, step.token(), Math::max);
         }
+        return new Committed(Bytes.EMPTY);
+    }
+
+    private Result claim(EffectTables tables, Step step, Claimed claimed) throws SQLException {
+        String shard = shard(step);
         tables.limitTime(step.timeout());
         long fence = step.token() == 0 ? 0 : tables.fence(shard);
         if (fence > step.token()) {
@@ -91,7 +145,7 @@ public final class JdbcSteps implements SqlSteps {
         if (earlier != null) {
             return operation == null ? new Committed(earlier.result()) : operation.outcomeIn(earlier, key);
         }
-        return attempt.perform(tables, key, operation, work);
+        return claimed.run(key);
     }
 
     private boolean due(String what, Duration period) {
@@ -104,14 +158,14 @@ public final class JdbcSteps implements SqlSteps {
 
     @Override
     public void sweep(String shard, String prefix, Predicate<String> open) {
-        DataSource database = source;
-        if (database == null || !tablesExist || !due(shard + "/" + prefix, SWEEP_EVERY)) {
+        DataSource source = database.source();
+        if (source == null || !tablesExist || !due(shard + "/" + prefix, SWEEP_EVERY)) {
             return;
         }
         long before = host().clock().millis() - KEPT.toMillis();
         int own = cluster.length() + 1;
         host().start("muster-sql-sweep", () -> {
-            Result result = new SqlAttempt(host(), SWEEP_EVERY.dividedBy(2)).run(database, tables -> {
+            Result result = new SqlAttempt(host(), SWEEP_EVERY.dividedBy(2)).run(source, tables -> {
                 index(tables);
                 tables.sweep(
                         cluster + "/" + shard,
@@ -127,7 +181,7 @@ public final class JdbcSteps implements SqlSteps {
 
     /** The sweep works without the index, so a failure is only reported. */
     private void index(EffectTables tables) {
-        if (!due("index", SWEEP_EVERY)) {
+        if (!database.createsTables() || !due("index", SWEEP_EVERY)) {
             return;
         }
         try {

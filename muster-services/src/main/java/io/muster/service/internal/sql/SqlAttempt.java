@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,17 +30,28 @@ final class SqlAttempt {
 
     /**
      * The states that report the loss of an open connection, the end of its session or the end of the server, and the
-     * codes of H2 for these. The state 08003 is absent, because it also follows when a pool has closed the connection.
+     * codes of MariaDB and H2 for these. The state 08003 is absent, because it also follows when a pool has closed
+     * the connection.
      */
-    private static final Pattern CONNECTION_LOST = Pattern.compile("0800[067]|08S01|57P0.|25P0[34]|90067|90098|90121");
+    private static final Pattern CONNECTION_LOST =
+            Pattern.compile("0800[067]|08S01|57P0.|70100|25P0[34]|90067|90098|90121");
 
     private static final int CAUSES_MAX = 20;
+    private static final int VALIDATION_SECONDS = 2;
+
+    /** The container's timeout is later than the step's, so that a timeout has one cause and one message. */
+    private static final Duration CONTAINER_MARGIN = Duration.ofSeconds(30);
 
     private final Host host;
     private final Duration timeout;
     private final Thread thread = Thread.currentThread();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private volatile boolean timedOut;
+    /** The driver's connection, until its pool may have it back. Guarded by this. */
+    private @Nullable Connection abortable;
+
+    private Transactions.@Nullable Open transaction;
+    private boolean stored;
 
     interface Body {
         SqlSteps.Result run(EffectTables tables) throws SQLException;
@@ -75,6 +87,97 @@ final class SqlAttempt {
             // A result that was reached stands, even if the connection breaks afterwards.
             return result != null ? result : stalled(e);
         }
+    }
+
+    /**
+     * Runs a body in a new transaction of the container, and commits if the body has stored an outcome.
+     *
+     * @param unconfirmed decides after a failed commit, which the container may report as a rollback although the
+     *     database has committed
+     */
+    SqlSteps.Result runIn(
+            Transactions transactions, DataSource source, Body body, Function<Throwable, SqlSteps.Result> unconfirmed) {
+        Throwable refusal;
+        try (Transactions.Open open = transactions.begin(timeout.plus(CONTAINER_MARGIN))) {
+            transaction = open;
+            transactions.afterCompletion(committed -> release());
+            SqlSteps.Result result = enlisted(source, body);
+            refusal = stored ? commit(open) : null;
+            if (refusal == null) {
+                return result;
+            }
+        } catch (Exception e) {
+            return stalled(e);
+        } finally {
+            finish();
+        }
+        if (timedOut) {
+            return unconfirmed.apply(timeout());
+        }
+        return hasState(refusal, CONNECTION_LOST.asMatchPredicate().or(REPEATABLE::contains))
+                ? stalled(refusal)
+                : unconfirmed.apply(refusal);
+    }
+
+    private SqlSteps.Result enlisted(DataSource source, Body body) throws SQLException {
+        SqlSteps.Result result = null;
+        try (Connection connection = source.getConnection()) {
+            if (connection.getAutoCommit()) {
+                throw notEnlisted();
+            }
+            abortWhenLate(physical(connection));
+            try {
+                result = body.run(new EffectTables(connection));
+            } finally {
+                removeLimits();
+                if (timedOut) {
+                    // The container must not roll back on an interrupted thread.
+                    finish();
+                }
+            }
+        } catch (SQLException e) {
+            // A result that was reached stands, even if the connection cannot be closed.
+            if (result == null) {
+                throw e;
+            }
+        }
+        return result;
+    }
+
+    static SQLException notEnlisted() {
+        return new SQLException("MUSTER-0876 the data source does not share one connection within a JTA transaction,"
+                + " which a @Transactional step needs: set muster.sql.data-source to the JTA data source of the"
+                + " persistence unit");
+    }
+
+    /** Uses the driver's connection, because a pool refuses all statements of a transaction that must roll back. */
+    private void removeLimits() {
+        Connection connection = abortable();
+        try {
+            if (connection != null) {
+                Dialect.of(connection).removeLimits(connection);
+            }
+        } catch (SQLException e) {
+            Driver.LOG.log(Level.DEBUG, "a connection was not reset", e);
+        }
+    }
+
+    /** Returns null, or the reason of the failure. A persistence context is flushed here, so it may be the user's. */
+    private static @Nullable Throwable commit(Transactions.Open open) {
+        try {
+            open.commit();
+            return null;
+        } catch (Exception e) {
+            return e.getCause() != null ? e.getCause() : e.getSuppressed().length > 0 ? e.getSuppressed()[0] : e;
+        }
+    }
+
+    private synchronized @Nullable Connection abortable() {
+        return abortable;
+    }
+
+    private synchronized void release() {
+        abortable = null;
     }
 
     /** Returns the driver's connection. Agroal never takes back a connection whose wrapper was aborted. */
@@ -114,6 +217,9 @@ final class SqlAttempt {
     }
 
     private void abortWhenLate(Connection connection) {
+        synchronized (this) {
+            abortable = connection;
+        }
         long deadline = Waits.deadline(host, timeout);
         Repeater timer = host.system().repeater("muster-sql-timeout");
         var unused = finished.thenRun(timer::wake);
@@ -122,19 +228,21 @@ final class SqlAttempt {
             if (left.isPositive() && !finished.isDone()) {
                 return Optional.of(left);
             }
-            abortUnlessFinished(connection);
+            abortUnlessFinished();
             return Optional.empty();
         });
     }
 
-    private void abortUnlessFinished(Connection connection) {
+    private void abortUnlessFinished() {
         // Under the lock, so that a connection that is back in its pool is never aborted.
         synchronized (this) {
             if (!finished.isDone()) {
                 timedOut = true;
                 thread.interrupt();
                 try {
-                    connection.abort(Runnable::run);
+                    if (abortable != null) {
+                        abortable.abort(Runnable::run);
+                    }
                 } catch (SQLException e) {
                     Driver.LOG.log(Level.DEBUG, "a late connection was not aborted", e);
                 }
@@ -151,22 +259,48 @@ final class SqlAttempt {
             if (timedOut) {
                 return late();
             }
-            tables.store(key, operation == null ? result : operation.stored(result));
+            if (transaction != null && transaction.rollbackOnly()) {
+                throw new IllegalStateException("MUSTER-0877 the method returned, but its transaction is marked for"
+                        + " rollback: do not catch the exception of an EntityManager or of a @Transactional method");
+            }
+            // A deferred constraint must fail now, because a failed commit is repeated. Under JTA it must wait for the
+            // flush, and a failed commit is examined.
+            tables.store(key, operation == null ? result : operation.stored(result), transaction == null);
         } catch (Throwable e) {
             UserFailures.unlessCrash(e);
             if (timedOut) {
                 return late();
             }
             // A failed rollback alone proves nothing: a pool also closes a connection after some wrong statements.
-            boolean lost = !rolledBack(tables.connection()) && hasState(e, CONNECTION_LOST.asMatchPredicate());
+            boolean lost = broken(tables.connection()) && hasState(e, CONNECTION_LOST.asMatchPredicate());
             return lost || hasState(e, REPEATABLE::contains) ? stalled(e) : new SqlSteps.Failed(e);
         }
-        tables.connection().commit();
+        stored = true;
+        if (transaction == null) {
+            tables.connection().commit();
+        }
         return new SqlSteps.Committed(result);
     }
 
+    /** Only the container may roll back a connection that is in its transaction. */
+    private boolean broken(Connection connection) {
+        if (transaction == null) {
+            return !rolledBack(connection);
+        }
+        Connection driver = abortable();
+        try {
+            return driver == null || !driver.isValid(VALIDATION_SECONDS);
+        } catch (SQLException e) {
+            return true;
+        }
+    }
+
     private SqlSteps.Result late() {
-        return new SqlSteps.Failed(new TimeoutException("the step did not finish within " + timeout));
+        return new SqlSteps.Failed(timeout());
+    }
+
+    private TimeoutException timeout() {
+        return new TimeoutException("the step did not finish within " + timeout);
     }
 
     private static boolean hasState(Throwable failure, Predicate<String> state) {

@@ -17,16 +17,18 @@ public interface SqlSteps {
      * @param key its identity in all attempts, unique in the database; it starts with the prefix of its service
      * @param timeout how long one attempt may take
      * @param operation what it does, or null if no recovery can give its key to another operation
+     * @param transactional whether it runs in a transaction of the container, if there is one
      */
     record Step(
             String shard,
             long token,
             String key,
             Duration timeout,
-            @Nullable SqlOperation operation) {
+            @Nullable SqlOperation operation,
+            boolean transactional) {
         /** Creates a step whose key alone identifies it. */
         public Step(String shard, long token, String key, Duration timeout) {
-            this(shard, token, key, timeout, null);
+            this(shard, token, key, timeout, null, false);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.muster.service.internal.sql;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The container's transactions, as far as the services need them. Implementations are thread-safe. */
 public interface Transactions {
@@ -17,6 +19,12 @@ public interface Transactions {
             throw new IllegalStateException("there is no transaction");
         }
     };
+
+    /** Returns whether a method or its class has {@code @Transactional}, whose API may be absent. */
+    static boolean declaredOn(Class<?> bean, Method method) {
+        return Stream.concat(Stream.of(method.getAnnotations()), Stream.of(bean.getAnnotations()))
+                .anyMatch(each -> each.annotationType().getName().equals("jakarta.transaction.Transactional"));
+    }
 
     /** Returns whether the calling thread has a transaction that has not begun to end. */
     boolean active();

@@ -8,6 +8,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.sql.Transactions;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
 import io.muster.service.workflow.UncheckedArguments;
@@ -42,6 +43,7 @@ public final class ActivityType {
     private final Body body;
     private final ActivityExceptions exceptions;
     private final boolean checksArguments;
+    private final boolean transactional;
 
     /** The application's code. */
     public interface Body {
@@ -74,6 +76,12 @@ public final class ActivityType {
         this.body = body;
         this.exceptions = new ActivityExceptions(payloads, bean, method);
         this.checksArguments = !job && !method.isAnnotationPresent(UncheckedArguments.class);
+        this.transactional = Transactions.declaredOn(bean, method);
+    }
+
+    /** Returns whether the method has {@code @Transactional}. */
+    public boolean transactional() {
+        return transactional;
     }
 
     /** Returns the stored name. */

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Host;
+import io.muster.MusterConfig;
 import io.muster.service.internal.Bytes;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,6 +20,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,6 +28,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,8 +81,12 @@ class JdbcStepsTest {
     }
 
     JdbcSteps node(DataSource source) {
-        JdbcSteps made = new JdbcSteps("test");
-        made.use(source);
+        return node(source, new Database());
+    }
+
+    JdbcSteps node(DataSource source, Database shared) {
+        JdbcSteps made = new JdbcSteps("test", shared);
+        shared.use(source);
         made.start(new Host() {
             @Override
             public long nanoTime() {
@@ -132,6 +142,43 @@ class JdbcStepsTest {
         assertEquals(new SqlSteps.Committed(ONE), node(database).run(step(2, "a"), JdbcStepsTest::book));
         assertEquals(new SqlSteps.Fenced(), steps.run(step(1, "b"), JdbcStepsTest::book));
         assertEquals(1, rows("ledger"));
+    }
+
+    @Test
+    void keysThatDifferInCaseAccentsOrTrailingSpacesAreDifferentSteps() {
+        String longest = "\u20ac".repeat(3 * 255);
+        List<String> keys = List.of("a", "A", "a ", "\u00e1", "\ud83d\ude00", "\ud83d\ude01", longest + 1, longest + 2);
+        for (int round = 0; round < 2; round++) {
+            keys.forEach(
+                    key -> assertEquals(new SqlSteps.Committed(ONE), steps.run(step(1, key), JdbcStepsTest::book)));
+        }
+        assertEquals(keys.size(), rows("ledger"));
+    }
+
+    @Test
+    void withoutCreationAStepWaitsForTheShippedDdl() throws Exception {
+        Map<String, String> keys = Map.of("muster.sql.create-tables", "false", "muster.data.dir", "unused");
+        JdbcSteps node = node(
+                database,
+                new Database(MusterConfig.read(keys::get, keys.keySet()).orThrow()));
+        for (String table : List.of("muster_fence", "muster_effect")) {
+            String reason = assertInstanceOf(SqlSteps.Stalled.class, node.run(step(1, "a"), JdbcStepsTest::book))
+                    .reason();
+            assertTrue(reason.contains("MUSTER-0875 the table " + table), reason);
+            try (InputStream ddl = getClass().getResourceAsStream(reason.replaceAll(".* run (\\S+) .*", "/$1"))) {
+                execute(new String(ddl.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertEquals(new SqlSteps.Committed(ONE), node.run(step(1, "a"), JdbcStepsTest::book));
+    }
+
+    @Test
+    void workThatGoesOnAfterARollbackOfTheDatabaseDoesNotCommit() {
+        assertInstanceOf(SqlSteps.Stalled.class, steps.run(step(1, "a"), connection -> {
+            connection.unwrap(Connection.class).rollback();
+            return book(connection);
+        }));
+        assertEquals(0, rows("ledger"));
     }
 
     @Test
@@ -198,15 +245,16 @@ class JdbcStepsTest {
         assertEquals(1, rows("ledger"));
     }
 
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(JdbcStepsTest.class.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test
     void theSweepPassesSeveralPagesOfRowsOfOneMillisecond() throws Exception {
         steps.run(step(1, "e/young"), JdbcStepsTest::book);
-        execute("insert into muster_effect (step, shard, created) select 'test/e/' || n, 'test/shard', 5"
-                + " from generate_series(1, 1500) as numbers(n)");
+        execute(IntStream.rangeClosed(1, 1500)
+                .mapToObj(n -> "('test/e/" + n + "', 'test/shard', 5)")
+                .collect(Collectors.joining(", ", "insert into muster_effect (step, shard, created) values ", "")));
         steps.sweep("shard", "e/", key -> !key.endsWith("99"));
         awaitBackgroundWork();
         assertEquals(1501 - 15, rows("muster_effect"));

@@ -225,7 +225,8 @@ final class ActivityRun {
                     attempt.token(),
                     SQL_PREFIX + attempt.key(),
                     limit,
-                    operation(arguments));
+                    operation(arguments),
+                    type.transactional());
             return worker.engine().sql().run(sqlStep, connection -> {
                 Bytes result = type.attempt(arguments, attempt.with(connection));
                 requireFits(result);
