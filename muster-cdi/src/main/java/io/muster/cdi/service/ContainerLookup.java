@@ -18,6 +18,7 @@ final class ContainerLookup {
     }
 
     /** Returns the object of the first name that is bound to one of a type. */
+    @SuppressWarnings("BanJNDI") // the names are constants or configuration, never input
     static <T> Optional<T> jndi(Class<T> type, String... names) {
         for (String name : names) {
             try {
