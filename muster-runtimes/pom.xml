@@ -13,13 +13,15 @@
   <artifactId>muster-runtimes</artifactId>
   <packaging>pom</packaging>
   <name>Muster Runtimes</name>
-  <description>One application, packaged for each runtime, and the suite that runs it there</description>
+  <description>Applications, packaged for each runtime, and the suite that runs them there</description>
 
   <modules>
     <module>helidon</module>
     <module>quarkus</module>
     <module>war</module>
     <module>weld</module>
+    <module>orders-quarkus</module>
+    <module>orders-war</module>
     <module>suite</module>
   </modules>
 
@@ -38,6 +40,7 @@
     <payara7.version>7.2026.11</payara7.version>
     <weld6.version>6.0.4.Final</weld6.version>
     <dev-maven.version>3.9.11</dev-maven.version>
+    <persistence-api.version>3.1.0</persistence-api.version>
     <ejb-api.version>4.0.1</ejb-api.version>
     <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>

@@ -303,5 +303,6 @@
     <allow pkg="org.eclipse.microprofile"/>
     <allow pkg="jakarta"/>
     <allow pkg="io.opentelemetry"/>
+    <allow pkg="org.postgresql"/>
   </subpackage>
 </import-control>

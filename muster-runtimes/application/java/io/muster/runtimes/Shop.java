@@ -2,6 +2,7 @@ package io.muster.runtimes;
 
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.job.Jobs;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
 import io.muster.service.workflow.Workflows;
@@ -35,6 +36,9 @@ public class Shop {
 
     @Inject
     Workflows workflows;
+
+    @Inject
+    Jobs jobs;
 
     @Inject
     @Named("ticks")
@@ -81,6 +85,10 @@ public class Shop {
                 yield true;
             }
             case "restock" -> workflows.start(Restock.class, argument, argument).join(Duration.ofSeconds(50));
+            case "enqueue" -> {
+                jobs.enqueue(Supplier::deliverLater, argument).join(Duration.ofSeconds(50));
+                yield stock.level(argument);
+            }
             case "ticks" -> ticks.get();
             case "tag" -> tags.merge("all", List.of(argument), (old, added) -> List.of(old.getLast(), argument));
             case "deployment" -> deployment;

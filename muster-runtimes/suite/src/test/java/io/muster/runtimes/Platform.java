@@ -2,6 +2,7 @@ package io.muster.runtimes;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.postgresql.Driver;
 
 /** How to start the application on each runtime, with everything bound to loopback. */
 enum Platform {
@@ -28,7 +30,8 @@ enum Platform {
                     "-Dquarkus.http.host=127.0.0.1",
                     "-Dquarkus.http.port=" + server.httpPort(),
                     "-jar",
-                    built("quarkus", "quarkus-app/quarkus-run.jar").toString());
+                    built(server.database().isPresent() ? "orders-quarkus" : "quarkus", "quarkus-app/quarkus-run.jar")
+                            .toString());
         }
     },
     WELD {
@@ -41,7 +44,7 @@ enum Platform {
         @Override
         List<String> command(Server server) throws IOException {
             Path home = Files.createDirectories(server.directory().resolve("servers/shop"));
-            Files.copy(WAR, home.resolve("shop.war"), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(war(server), home.resolve("shop.war"), StandardCopyOption.REPLACE_EXISTING);
             Files.writeString(home.resolve("server.xml"), """
                     <server>
                       <featureManager>
@@ -84,12 +87,23 @@ enum Platform {
             }
             // This subsystem would connect to a collector.
             Path profile = configuration.resolve("standalone-microprofile.xml");
-            Files.writeString(profile, Files.readString(profile).replaceAll("<subsystem [^>]*telemetry[^>]*/>", ""));
-            Files.copy(
-                    WAR,
-                    Files.createDirectories(server.directory().resolve("deployments"))
-                            .resolve("ROOT.war"),
-                    StandardCopyOption.REPLACE_EXISTING);
+            String settings = Files.readString(profile).replaceAll("<subsystem [^>]*telemetry[^>]*/>", "");
+            Path deployments = Files.createDirectories(server.directory().resolve("deployments"));
+            if (server.database().isPresent()) {
+                Files.copy(driver(), deployments.resolve("postgresql.jar"), StandardCopyOption.REPLACE_EXISTING);
+                settings = settings.replace(
+                                "datasource=\"java:jboss/datasources/ExampleDS", "datasource=\"java:/orders")
+                        .replace(
+                                "<datasources>", """
+                                <datasources>
+                                  <datasource jndi-name="java:/orders" pool-name="orders">
+                                    <connection-url>%s</connection-url>
+                                    <driver>postgresql.jar</driver>
+                                  </datasource>
+                                """.formatted(server.database().orElseThrow()));
+            }
+            Files.writeString(profile, settings);
+            Files.copy(war(server), deployments.resolve("ROOT.war"), StandardCopyOption.REPLACE_EXISTING);
             return List.of(
                     "sh",
                     home.resolve("bin/standalone.sh").toString(),
@@ -130,13 +144,21 @@ enum Platform {
     };
 
     private static final Path SERVERS = Path.of("target/servers").toAbsolutePath();
-    private static final Path WAR = built("war", "shop.war");
 
     abstract List<String> command(Server server) throws IOException;
 
     /** Deploys the application again in the running server. */
     void redeploy(Server server) throws IOException {
         throw new UnsupportedOperationException(this + " deploys only at its start");
+    }
+
+    private static Path war(Server server) {
+        return server.database().isPresent() ? built("orders-war", "orders.war") : built("war", "shop.war");
+    }
+
+    private static Path driver() {
+        return Path.of(URI.create(
+                Driver.class.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     private static Path built(String module, String file) {
@@ -153,7 +175,7 @@ enum Platform {
         // Payara Micro deploys again only from a directory.
         Path application = server.directory().resolve("shop");
         if (!Files.exists(application)) {
-            try (FileSystem war = FileSystems.newFileSystem(WAR)) {
+            try (FileSystem war = FileSystems.newFileSystem(war(server))) {
                 Trees.copy(war.getPath("/"), application);
             }
         }

@@ -144,6 +144,7 @@ class RuntimesIT {
         assertEquals("true", two.call("lock", "export"));
         two.call("unlock", "export");
         assertEquals("24", one.call("restock", "pad"));
+        assertEquals("12", two.call("enqueue", "clip"));
         one.call("tag", "a");
         assertEquals("[a, b]", two.call("tag", "b"));
         Await.until("the schedule", PATIENCE, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);

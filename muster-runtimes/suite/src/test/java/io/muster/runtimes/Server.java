@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -28,12 +29,22 @@ final class Server implements AutoCloseable {
     private final FreePort management = FreePort.lease();
     private final FreePort cluster = FreePort.lease();
     private Process process;
+    private String jdbcUrl;
 
     Server(Platform runtime, Path javaHome, String id, Path parent) throws IOException {
         this.runtime = runtime;
         this.javaHome = javaHome;
         this.id = id;
         this.directory = Files.createDirectories(parent.resolve(id)).toAbsolutePath();
+    }
+
+    /** Makes this server run the application with JPA, with a database as its default data source. */
+    void useDatabase(String url) {
+        jdbcUrl = url;
+    }
+
+    Optional<String> database() {
+        return Optional.ofNullable(jdbcUrl);
     }
 
     String java() {
@@ -83,6 +94,7 @@ final class Server implements AutoCloseable {
         builder.environment().put("MUSTER_SCHEDULING_ADOPT", "true");
         if (runtime == Platform.QUARKUS) {
             builder.environment().put("MUSTER_TRACING_SAMPLE_EVERY", "1");
+            database().ifPresent(url -> builder.environment().put("QUARKUS_DATASOURCE_JDBC_URL", url));
         } else {
             // Their default exporter would connect to a collector.
             builder.environment().put("OTEL_SDK_DISABLED", "true");

@@ -1,0 +1,64 @@
+package io.muster.runtimes.orders;
+
+import io.muster.service.entity.Entities;
+import io.muster.service.job.Jobs;
+import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.WorkflowHandle;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import java.time.Duration;
+
+/** Serves the operations that the suite calls. A failure is an answer. */
+@RequestScoped
+@Path("/shop/{operation}/{argument}")
+public class OrdersResource {
+    private static final Duration PATIENCE = Duration.ofSeconds(50);
+
+    @Inject
+    Orders orders;
+
+    @Inject
+    Pauses pauses;
+
+    @Inject
+    Workflows workflows;
+
+    @Inject
+    Jobs jobs;
+
+    @Inject
+    Entities<Wallet> wallets;
+
+    @GET
+    @Produces("text/plain")
+    public String call(@PathParam("operation") String operation, @PathParam("argument") String argument) {
+        try {
+            return String.valueOf(run(operation, argument));
+        } catch (Exception e) {
+            return "failed: " + e;
+        }
+    }
+
+    private Object run(String operation, String id) throws Exception {
+        return switch (operation) {
+            case "place" -> orders.place(id);
+            case "arm" -> pauses.arm(id);
+            case "reached" -> pauses.reached(id);
+            case "state" ->
+                workflows
+                        .handle(Checkout.class, id)
+                        .find()
+                        .map(info -> (info.state() + " " + info.failure()).strip())
+                        .orElse("absent");
+            case "refund" -> jobs.enqueue(Payments::refund, id).join(PATIENCE);
+            case "linger" -> jobs.enqueue(Payments::linger, id).join(PATIENCE);
+            case "tell" -> wallets.ref(id).tell(wallet -> wallet.deposit(id));
+            case "deposit" -> wallets.get(id).deposit("second " + id);
+            default -> throw new IllegalArgumentException(operation);
+        };
+    }
+}

@@ -1,0 +1,53 @@
+package io.muster.runtimes.orders;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
+import jakarta.transaction.Transactional;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Holds transactions just before or just after their commit, until the suite kills the process. */
+@ApplicationScoped
+public class Pauses {
+    private final Set<String> armed = ConcurrentHashMap.newKeySet();
+    private final Set<String> reached = ConcurrentHashMap.newKeySet();
+
+    @Inject
+    TransactionSynchronizationRegistry transaction;
+
+    /** Holds the transaction with an id such as {@code after-step}. A restart forgets it. */
+    public boolean arm(String id) {
+        return armed.add(id);
+    }
+
+    public boolean reached(String id) {
+        return reached.contains(id);
+    }
+
+    /** Marks the current transaction as that of a place. */
+    public void at(String place, String id) {
+        transaction.registerInterposedSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                hold("before-" + place, id);
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                hold("after-" + place, id);
+            }
+        });
+    }
+
+    private void hold(String point, String id) {
+        if (point.equals(id) && armed.contains(id)) {
+            reached.add(id);
+            new CompletableFuture<Void>().join();
+        }
+    }
+}
