@@ -56,7 +56,10 @@ public @interface Activity {
     @Nonbinding
     String timeout() default "5m";
 
-    /** {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} */
+    /**
+     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} With
+     * {@code @Transactional}, so does all work in the method's JTA transaction.
+     */
     @Nonbinding
     boolean sql() default false;
 

@@ -51,6 +51,9 @@ public @interface Job {
     /** {@return the time after which an attempt is interrupted and fails} */
     String timeout() default "5m";
 
-    /** {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} */
+    /**
+     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} With
+     * {@code @Transactional}, so does all work in the method's JTA transaction.
+     */
     boolean sql() default false;
 }
