@@ -1,0 +1,138 @@
+package io.muster.service.outbox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ServiceException;
+import io.muster.service.internal.sql.Transactions;
+import io.muster.service.outbox.internal.OutboxClient;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The outbox under transactions that behave like those of JTA. */
+class OutboxInJtaTest extends OutboxFixture {
+    private final Map<Connection, List<Consumer<Boolean>>> listeners = new IdentityHashMap<>();
+
+    @BeforeEach
+    void openWithTransactions() throws SQLException {
+        open();
+        services().database().use(new Transactions() {
+            @Override
+            public boolean active() {
+                return enlisted.get() != null;
+            }
+
+            @Override
+            public void afterCompletion(Consumer<Boolean> committed) {
+                listeners
+                        .computeIfAbsent(enlisted.get(), first -> new ArrayList<>())
+                        .add(committed);
+            }
+        });
+        ((OutboxClient) services().outbox()).useTransactionKeys(enlisted::get);
+    }
+
+    private void end(Connection transaction, boolean commit) throws SQLException {
+        if (commit) {
+            transaction.commit();
+        } else {
+            transaction.rollback();
+        }
+        enlisted.remove();
+        listeners.remove(transaction).forEach(listener -> listener.accept(commit));
+    }
+
+    @Test
+    void aNestedTransactionIsRelayedAtItsOwnCommit() throws SQLException {
+        Outbox outbox = services().outbox();
+        enlisted.set(connection);
+        outbox.publish(topic("t"), "outer 1");
+        try (Connection inner = connect()) {
+            enlisted.set(inner);
+            outbox.publish(topic("t"), "undone");
+            end(inner, false);
+            enlisted.set(inner);
+            outbox.publish(topic("t"), "inner");
+            end(inner, true);
+        }
+        pass(0.2);
+        assertEquals(List.of("inner"), published("t"));
+
+        enlisted.set(connection);
+        outbox.publish(topic("t"), "outer 2");
+        end(connection, true);
+        pass(0.2);
+
+        assertEquals(List.of("inner", "outer 1", "outer 2"), published("t"));
+    }
+
+    @Test
+    void aDataSourceOutsideTheTransactionIsRefused() throws SQLException {
+        connection.setAutoCommit(true);
+        enlisted.set(connection);
+
+        String message = assertThrows(
+                        ServiceException.class, () -> services().outbox().publish(topic("t"), "x"))
+                .getMessage();
+
+        enlisted.remove();
+        assertTrue(message.contains("a data source that takes part in JTA"), message);
+        assertEquals(0, rows());
+    }
+
+    private void callDirectly(String key) {
+        services().workflows().start(Collect.class, key, key).signal("item", "end", null);
+        services().jobs().enqueue(Mailer::send, key);
+        inbox().tell(inbox -> inbox.add(key));
+    }
+
+    @Test
+    void aDirectCallInATransactionWorksAndWarnsOnceForEachKind() throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        Handler handler = new Handler() {
+            @Override
+            public void publish(LogRecord line) {
+                if (line.getMessage().contains("io.muster.service.outbox.Outbox")) {
+                    warnings.add(line.getMessage().split(" ", -1)[3]);
+                }
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        };
+        Logger log = Logger.getLogger("io.muster.service");
+        log.addHandler(handler);
+        try {
+            callDirectly("a");
+            enlisted.set(connection);
+            services().outbox().start(Collect.class, "relayed", "x");
+            end(connection, true);
+            pass(0.5);
+            assertEquals(List.of(), warnings);
+            enlisted.set(connection);
+            callDirectly("b");
+            callDirectly("c");
+            pass(0.5);
+        } finally {
+            enlisted.remove();
+            log.removeHandler(handler);
+        }
+
+        assertEquals(List.of("start", "signal", "enqueue", "tell"), warnings);
+        assertEquals(List.of("a", "b", "c"), told);
+    }
+}
