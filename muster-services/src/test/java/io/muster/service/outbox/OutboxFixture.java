@@ -86,6 +86,7 @@ abstract class OutboxFixture {
     Predicate<String> fails = sql -> false;
 
     /** The connection that the data source lends instead of a new one, as in a JTA transaction. */
+    @SuppressWarnings("ThreadLocalUsage") // each test has its own
     final ThreadLocal<Connection> enlisted = new ThreadLocal<>();
 
     ServiceCluster cluster;
@@ -151,6 +152,15 @@ abstract class OutboxFixture {
 
     WorkflowHandle<String> workflow(String key) {
         return services().workflows().handle(Collect.class, key);
+    }
+
+    void writeEveryKind(OutboxWriter writer, String name) {
+        writer.start(Collect.class, name, name);
+        writer.signal(workflow(name), "item", "first");
+        writer.signal(workflow(name), "item", "end");
+        writer.enqueue(Mailer::send, name);
+        writer.tell(inbox(), inbox -> inbox.add(name));
+        writer.publish(topic("t"), name);
     }
 
     /** Commits one transaction that publishes messages. */

@@ -40,7 +40,7 @@ final class OutboxTable {
     private final String cluster;
     private final Host host;
 
-    /** The oldest row that the relay could send, with a text on why it is still there. */
+    /** The oldest row that the relay could send, and why it waits. Health data shows that text. */
     record Oldest(RowId id, long created, String text) {}
 
     /** The numbers of all rows and of the dead letters among them. */
@@ -221,13 +221,13 @@ final class OutboxTable {
             return counts;
         }
         List<Oldest> oldest = connections.query(
-                "select batch, seq, created, kind, target, failure from muster_outbox o where cluster_name = ?"
+                "select batch, seq, created, kind, failure from muster_outbox o where cluster_name = ?"
                         + " and due is not null" + FIRST + " order by batch limit 1",
                 row -> new Oldest(
                         new RowId(row.getString(1), row.getInt(2)),
                         row.getLong(3),
-                        row.getString(4) + " " + row.getString(5) + " waits: "
-                                + Objects.toString(row.getString(6), "no attempt has ended")),
+                        "the " + row.getString(4) + " in batch " + row.getString(1) + " waits: "
+                                + Objects.toString(row.getString(5), "no attempt has ended")),
                 cluster);
         return new Survey(counts.rows(), counts.dead(), oldest.isEmpty() ? null : oldest.getFirst());
     }

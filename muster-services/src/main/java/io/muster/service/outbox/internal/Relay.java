@@ -2,6 +2,7 @@ package io.muster.service.outbox.internal;
 
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -76,7 +77,6 @@ final class Relay {
         }
         Sender.Result result = sender.send(row);
         if (result.verdict() == Sender.Verdict.DONE) {
-            undeleted.add(row.id());
             return delete(row.id());
         } else if (result.verdict() == Sender.Verdict.REFUSED) {
             bury(row, result.reason());
@@ -88,7 +88,13 @@ final class Relay {
     }
 
     private boolean delete(RowId id) {
-        boolean deleted = table.delete(id);
+        boolean deleted;
+        try {
+            deleted = table.delete(id);
+        } catch (ServiceException e) {
+            undeleted.add(id);
+            throw e;
+        }
         undeleted.remove(id);
         if (deleted) {
             relayed.increment();
