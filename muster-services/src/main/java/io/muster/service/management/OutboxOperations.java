@@ -1,0 +1,45 @@
+package io.muster.service.management;
+
+import io.muster.service.outbox.OutboxDeadLetter;
+import java.util.List;
+
+/**
+ * Resolves the dead letters of the outbox through the management API. Each call throws {@link ManagementException} if
+ * it fails. This class is thread-safe.
+ *
+ * @see ManagementClient#outboxOperations
+ */
+public final class OutboxOperations {
+    private final Endpoints endpoints;
+
+    OutboxOperations(Endpoints endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    /**
+     * {@return up to 1,000 dead letters}
+     *
+     * @param after the id of the last one of the previous page, or the empty string
+     */
+    public List<OutboxDeadLetter> deadLetters(String after) {
+        return endpoints.list(OutboxDeadLetter.class, "outbox/dead-letters", "after", after, "limit", 1000);
+    }
+
+    /**
+     * Relays a dead letter again.
+     *
+     * @param id its id
+     */
+    public void retry(String id) {
+        endpoints.post("outbox/retry", "id", id);
+    }
+
+    /**
+     * Deletes a dead letter, which releases the later rows of its transaction.
+     *
+     * @param id its id
+     */
+    public void drop(String id) {
+        endpoints.post("outbox/drop", "id", id);
+    }
+}

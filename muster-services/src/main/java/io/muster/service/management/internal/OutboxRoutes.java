@@ -1,0 +1,43 @@
+package io.muster.service.management.internal;
+
+import io.muster.service.Services;
+import io.muster.service.internal.Names;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.outbox.OutboxDeadLetter;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The routes below {@code outbox}. */
+record OutboxRoutes(Supplier<Services> services) {
+    List<Route> routes() {
+        return List.of(
+                Route.list(
+                        "outbox/dead-letters",
+                        "after limit",
+                        "Lists the rows of the outbox that the cluster has refused.",
+                        OutboxDeadLetter.class,
+                        in -> outbox().deadLetters(in.text("after"), in.number("limit", 100))),
+                Route.change(
+                        "outbox/retry",
+                        "id!",
+                        "Relays a dead letter of the outbox again.",
+                        in -> found(outbox().retry(in.text("id")), in)),
+                Route.change(
+                        "outbox/drop",
+                        "id!",
+                        "Deletes a dead letter of the outbox.",
+                        in -> found(outbox().drop(in.text("id")), in)));
+    }
+
+    private Outbox outbox() {
+        return services.get().outbox();
+    }
+
+    private static void found(boolean found, Arguments in) {
+        if (!found) {
+            throw new Rejection(
+                    404,
+                    "the outbox has no dead letter '" + Names.shown(in.text("id"), 80) + "': list them for their ids");
+        }
+    }
+}
