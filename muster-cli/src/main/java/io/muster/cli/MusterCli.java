@@ -67,6 +67,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new EntityVerbs(cli))
+                .addSubcommand(new OutboxVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         line.getCommandSpec()
                 .version("muster "

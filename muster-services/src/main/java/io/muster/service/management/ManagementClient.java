@@ -362,6 +362,11 @@ public final class ManagementClient implements AutoCloseable {
         return endpoints.list(StoredMessage.class, "dead-letters", "after", after, "limit", 1000);
     }
 
+    /** {@return the calls that resolve the dead letters of the outbox} */
+    public OutboxOperations outboxOperations() {
+        return new OutboxOperations(endpoints);
+    }
+
     /** Returns the largest saved states of entities in one shard, or in all for the empty string. */
     public List<SavedState> largestStates(String shard, int limit) {
         return endpoints.list(SavedState.class, "entities/states", "shard", shard, "limit", limit);

@@ -27,6 +27,7 @@ record ServiceRoutes(Services services) {
                         new WorkflowRoutes(this::workflows).routes(),
                         topicRoutes(),
                         deadLetters(),
+                        new OutboxRoutes(() -> with(Service.OUTBOX)).routes(),
                         entityStates())
                 .flatMap(List::stream)
                 .toList();
