@@ -10,7 +10,7 @@ import io.muster.service.outbox.internal.OutboxClient;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The outbox under transactions that behave like those of JTA. */
 class OutboxInJtaTest extends OutboxFixture {
-    private final Map<Connection, List<Consumer<Boolean>>> listeners = new IdentityHashMap<>();
+    private final Map<Connection, List<Consumer<Boolean>>> listeners = new HashMap<>();
 
     @BeforeEach
     void openWithTransactions() throws SQLException {

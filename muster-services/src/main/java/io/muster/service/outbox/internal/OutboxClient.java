@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -110,13 +111,16 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
             return known;
         }
         Batch batch = new Batch();
-        transactions.afterCompletion(committed -> {
-            open.remove(key, batch);
-            if (committed) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        transactions.afterCompletion(ended::complete);
+        Batch used = Objects.requireNonNullElse(open.putIfAbsent(key, batch), batch);
+        // A timeout ends a transaction on another thread, perhaps before its batch was added.
+        var unused = ended.thenAccept(committed -> {
+            if (open.remove(key, batch) && committed) {
                 workers.submit(batch.id);
             }
         });
-        return Objects.requireNonNullElse(open.putIfAbsent(key, batch), batch);
+        return used;
     }
 
     @Override
