@@ -19,7 +19,7 @@ class ProblemPageTest {
     /** Report forms: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */
     private static final Pattern REPORT = Pattern.compile(
             "(error|warning)\\(\\s*(?:\\w+ \\? (1\\d{3}) : )?(1\\d{3}),|-> (1\\d{3});|\"MUSTER-(1\\d{3}) "
-                    + "|SqlBinding\\.check\\(\\w+, \\w+, (1\\d{3}),");
+                    + "|(?:SqlBinding\\.check\\(\\w+, \\w+, |requireDatabase\\()(1\\d{3}),");
 
     @Test
     void pageListsWhatSourcesReport() throws IOException {
