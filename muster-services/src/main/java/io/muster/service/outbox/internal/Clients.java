@@ -6,7 +6,7 @@ import io.muster.service.workflow.internal.journal.WorkflowModule;
 import java.util.function.Supplier;
 
 /**
- * The services that rows address. Each supplier throws {@link io.muster.ServiceException} if its service is not enabled.
+ * The services that rows address. Each supplier throws {@link io.muster.ServiceException} if its service is off.
  *
  * @param workflows gives the workflows and jobs
  * @param entities gives the entities
