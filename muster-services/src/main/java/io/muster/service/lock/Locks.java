@@ -1,5 +1,6 @@
 package io.muster.service.lock;
 
+import io.muster.service.queue.Rate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -57,4 +58,18 @@ public interface Locks {
      * @return a handle that resigns and withdraws when closed
      */
     AutoCloseable campaign(String name, Consumer<Held> onElected);
+
+    /**
+     * {@return the rate limiter with the given name, without contacting the cluster} Rate limiters have their own set
+     * of names.
+     *
+     * <p>Callers may differ in the permits of the rate: each is held to its own number, and the permits of all count. A
+     * call with another period than the one in use throws {@link io.muster.ServiceException} with {@code CONFLICT}.
+     *
+     * @param name 1 to 255 characters
+     * @param rate the most permits in any period
+     */
+    default RateLimiter rateLimiter(String name, Rate rate) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no rate limiters");
+    }
 }

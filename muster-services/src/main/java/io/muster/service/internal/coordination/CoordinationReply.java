@@ -1,5 +1,7 @@
 package io.muster.service.internal.coordination;
 
+import io.muster.codec.Added;
+
 /** The replies of the group {@code muster-locks}. */
 public sealed interface CoordinationReply {
     /** The command took effect, now or earlier. */
@@ -25,4 +27,12 @@ public sealed interface CoordinationReply {
 
     /** The name is in use with another number of permits. */
     record Conflict(int permits) implements CoordinationReply {}
+
+    /** The permits are free after a delay, and are reserved if the caller waits that long. */
+    @Added(level = 2)
+    record Permits(boolean reserved, long delayMillis) implements CoordinationReply {}
+
+    /** The rate limiter is in use with another period. */
+    @Added(level = 2)
+    record OtherPeriod(long periodMillis) implements CoordinationReply {}
 }

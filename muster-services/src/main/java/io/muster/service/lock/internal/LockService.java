@@ -19,6 +19,8 @@ import io.muster.service.lock.Held;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.lock.Locks;
+import io.muster.service.lock.RateLimiter;
+import io.muster.service.queue.Rate;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,6 +44,7 @@ public final class LockService implements Locks {
     private final Host host;
     private final LeaseKeeper keeper;
     private final LockRequests requests;
+    private final RateLimiters limiters;
     private final Driver expirer;
     private final Runnable unsubscribe;
     private final Set<Campaign> campaigns = new LinkedHashSet<>();
@@ -58,6 +61,7 @@ public final class LockService implements Locks {
         this.host = group.host();
         this.keeper = new LeaseKeeper(group, table, ttl);
         this.requests = new LockRequests(group, table, keeper);
+        this.limiters = new RateLimiters(group);
         this.expirer = Driver.dedicated(host, "muster-lease-expiry");
         // The keeper compares the whole state at each renewal, so a gap in the notices needs no action.
         this.unsubscribe = host.system().withCallbacks(() -> group.subscribe(keeper::onNotice, () -> {}));
@@ -101,6 +105,11 @@ public final class LockService implements Locks {
                 }
             }
         };
+    }
+
+    @Override
+    public RateLimiter rateLimiter(String name, Rate rate) {
+        return limiters.named(name, rate);
     }
 
     @Override

@@ -6,10 +6,12 @@ import io.muster.service.internal.Tables;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.LockCommand;
+import io.muster.service.internal.coordination.RateCommand;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.lock.internal.LockTable;
+import io.muster.service.lock.internal.RateTable;
 
-/** The state machine of the group {@code muster-locks}: leases, locks, and the progress of singletons and schedules. */
+/** The state machine of the group {@code muster-locks}: leases, locks, rate limiters, singletons and schedules. */
 final class CoordinationState implements ServiceLogic<CoordinationCommand, CoordinationReply> {
     /** The name of the group. */
     static final String GROUP = "muster-locks";
@@ -17,6 +19,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
     private final Tables tables = new Tables();
     private final LockTable locks = new LockTable(tables, this::vacated);
     private final TaskTable tasks = new TaskTable(tables, locks);
+    private final RateTable rates = new RateTable(tables);
 
     /** Returns the leases and locks, for queries. */
     LockTable locks() {
@@ -47,6 +50,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
         return command instanceof TaskCommand.Upgrade
                         || command instanceof TaskCommand.Redeclare
                         || command instanceof TaskCommand.Forget
+                        || command instanceof RateCommand
                 ? 2
                 : 1;
     }
@@ -54,8 +58,12 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
     @Override
     public CoordinationReply apply(CoordinationCommand command, ApplyContext context) {
         tasks.advanceTo(context);
+        if (command instanceof TaskCommand.Tick) {
+            rates.removeIdle(context);
+        }
         return switch (command) {
             case LockCommand lock -> locks.apply(lock, context);
+            case RateCommand.Reserve reserve -> rates.reserve(reserve, context);
             case TaskCommand task -> tasks.apply(task, context);
         };
     }

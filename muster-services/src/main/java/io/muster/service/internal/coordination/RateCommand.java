@@ -1,0 +1,10 @@
+package io.muster.service.internal.coordination;
+
+import io.muster.codec.Added;
+
+/** The commands of rate limiters. */
+public sealed interface RateCommand extends CoordinationCommand {
+    /** Reserves permits at the earliest time that the caller's rate allows, unless that is too far away. */
+    @Added(level = 2)
+    record Reserve(String name, int limit, long periodMillis, int permits, long waitMillis) implements RateCommand {}
+}

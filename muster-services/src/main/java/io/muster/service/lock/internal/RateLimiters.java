@@ -1,0 +1,138 @@
+package io.muster.service.lock.internal;
+
+import io.muster.CallInterruptedException;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.ServiceException;
+import io.muster.service.internal.Blocking;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.coordination.CoordinationCommand;
+import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.RateCommand;
+import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.lock.RateLimiter;
+import io.muster.service.queue.Rate;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+
+/** Implements the {@link RateLimiter}s of one node. A caller writes one entry, however long it waits. */
+final class RateLimiters {
+    private static final int REFUSALS_MAX = 10_000;
+    private static final Duration WAIT_MAX = Duration.ofDays(3650);
+
+    private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
+    private final Host host;
+
+    /** The monotonic time before which a refused request cannot succeed, so that a repetition needs no write. */
+    private final Map<Demand, Long> refusals = new ConcurrentHashMap<>();
+
+    private record Demand(String name, Rate rate, int permits) {}
+
+    RateLimiters(ServiceGroup<CoordinationCommand, CoordinationReply> group) {
+        this.group = group;
+        this.host = group.host();
+    }
+
+    RateLimiter named(String name, Rate rate) {
+        WorkflowThread.forbid("a rate limiter");
+        Names.check("rate limiter", name);
+        Objects.requireNonNull(rate, "rate");
+        return new RateLimiter() {
+            @Override
+            public boolean tryAcquire(int permits) {
+                return reserve(new Demand(name, rate, permits), Duration.ZERO).isPresent();
+            }
+
+            @Override
+            public void acquire(int permits, Duration wait) throws InterruptedException, TimeoutException {
+                host.sleep(Duration.ZERO);
+                Optional<Duration> delay;
+                try {
+                    delay = reserve(
+                            new Demand(name, rate, permits), Waits.max(Duration.ZERO, Waits.min(wait, WAIT_MAX)));
+                } catch (CallInterruptedException e) {
+                    Thread.interrupted();
+                    throw new InterruptedException(e.getMessage());
+                }
+                sleep(delay.orElseThrow(() -> new TimeoutException("the rate limiter '" + name + "' (" + rate
+                        + ") cannot grant " + permits + " more within " + wait)));
+            }
+        };
+    }
+
+    /** An activity gives up its slot meanwhile, as in any wait for a service. */
+    private void sleep(Duration delay) throws InterruptedException {
+        if (delay.isPositive()) {
+            Blocking.during(() -> {
+                host.sleep(delay);
+                return true;
+            });
+        }
+    }
+
+    /** Returns the time until the reserved permits are free, or empty if that would exceed the wait. */
+    private Optional<Duration> reserve(Demand demand, Duration wait) {
+        WorkflowThread.forbid("a rate limiter");
+        Rate rate = demand.rate();
+        if (demand.permits() < 1 || demand.permits() > rate.permits()) {
+            throw new IllegalArgumentException(demand.permits() + " permits of the rate limiter '" + demand.name()
+                    + "' (" + rate + "): take 1 to " + rate.permits() + " at a time");
+        }
+        Long notBefore = refusals.get(demand);
+        if (notBefore != null && Waits.left(host, notBefore).compareTo(wait) > 0) {
+            return Optional.empty();
+        }
+        refusals.remove(demand);
+        requireLevel2();
+        long sent = host.nanoTime();
+        CoordinationReply reply = group.call(new RateCommand.Reserve(
+                demand.name(), rate.permits(), rate.period().toMillis(), demand.permits(), wait.toMillis()));
+        if (!(reply instanceof CoordinationReply.Permits permits)) {
+            throw failure(demand, reply);
+        }
+        Duration delay = Duration.ofMillis(permits.delayMillis());
+        if (permits.reserved()) {
+            return Optional.of(delay);
+        }
+        if (refusals.size() >= REFUSALS_MAX) {
+            refusals.clear();
+        }
+        refusals.put(demand, sent + delay.toNanos());
+        return Optional.empty();
+    }
+
+    private void requireLevel2() {
+        if (group.level() < 2) {
+            // The first write of a node raises the level if it can, and the read lets this replica catch up.
+            group.call(new TaskCommand.Tick());
+            if (group.read(group::level) < 2) {
+                throw new ServiceException(
+                        "MUSTER-0813",
+                        ServiceException.Reason.UNAVAILABLE,
+                        "rate limiters are not available yet, because a member is absent or runs an older release:"
+                                + " start or upgrade it, or remove it");
+            }
+        }
+    }
+
+    private static MusterException failure(Demand demand, CoordinationReply reply) {
+        if (reply instanceof CoordinationReply.OtherPeriod other) {
+            return new ServiceException(
+                    "MUSTER-0812",
+                    ServiceException.Reason.CONFLICT,
+                    "the rate limiter '" + demand.name() + "' is in use with a period of " + other.periodMillis()
+                            + " ms, not " + demand.rate().period().toMillis()
+                            + " ms: use the same period everywhere, or another name");
+        }
+        return new OverloadedException("the table of " + RateTable.NAMES_MAX + " rate limiters", Driver.IDLE, null);
+    }
+}
