@@ -56,6 +56,7 @@ final class MixedRun {
                 new TopicWorkload(tally),
                 new ChangeStreamWorkload(keys, tally),
                 new LockWorkload(tally),
+                new RateLimiterWorkload(tally),
                 new ScheduleWorkload(tally),
                 new CollectionWorkload(keys, tally));
     }
