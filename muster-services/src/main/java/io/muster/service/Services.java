@@ -103,10 +103,12 @@ public final class Services implements AutoCloseable {
     private ServiceModule create(Service service) {
         return switch (service) {
             case COLLECTIONS -> new DataModule();
-            case LOCKS -> new TaskModule();
+            case LOCKS -> new TaskModule(contexts);
             case TOPICS ->
                 new TopicModule(
-                        () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(), stalls);
+                        () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(),
+                        stalls,
+                        contexts);
             case ENTITIES -> new EntityModule(shardModule(), sql, contexts);
             case WORKFLOWS -> new WorkflowModule(config, shardModule(), closedWorkflows, sql, contexts, stalls);
         };
@@ -329,7 +331,7 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Sets the scope in which context carriers restore their values. A container calls this to open its request scope.
+     * Sets the scope of context carriers, tasks, elections and topic handlers: a container's request scope.
      *
      * @param scope runs a piece of code inside the scope, and returns its result
      */

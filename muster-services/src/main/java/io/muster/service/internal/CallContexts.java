@@ -70,7 +70,7 @@ public final class CallContexts {
         return values;
     }
 
-    /** Sets the container's scope that carriers may need, such as a request context. */
+    /** Sets the container's scope for carriers and for registered code, such as a request context. */
     public void useScope(Scope next) {
         scope = next;
     }
@@ -80,8 +80,13 @@ public final class CallContexts {
         if (carriers.isEmpty()) {
             return code.call();
         }
+        return this.<R>inScope(() -> restored(values, code));
+    }
+
+    /** Runs the application's code inside the container's scope, if there is one. */
+    public <R extends @Nullable Object> R inScope(Callable<R> code) throws Exception {
         Scope outer = scope;
-        return outer == null ? restored(values, code) : outer.<R>run(() -> restored(values, code));
+        return outer == null ? code.call() : outer.<R>run(code);
     }
 
     private <R extends @Nullable Object> R restored(Map<String, String> values, Callable<R> code) throws Exception {

@@ -49,4 +49,16 @@ public interface ClusterSchedules {
      * @throws io.muster.ServiceException if no node is a candidate for the schedule
      */
     void trigger(String name);
+
+    /**
+     * Removes a schedule with its records and its pause, and ends its registration on every node. A run in progress is
+     * {@linkplain ScheduledRun#cancelled cancelled}. A later {@link #register} creates a new schedule, so one that the
+     * application registers at its start returns with the next start of a node.
+     *
+     * @param name the name of the schedule
+     * @throws io.muster.ServiceException with {@code CONFLICT} while a member runs an older release
+     */
+    default void delete(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot delete schedules");
+    }
 }

@@ -51,6 +51,10 @@ public sealed interface TaskCommand extends CoordinationCommand {
     @Added(level = 2)
     record Forget(String name) implements TaskCommand {}
 
+    /** Removes the state of a schedule, and ends the registrations that precede this command. */
+    @Added(level = 2)
+    record Unregister(String name) implements TaskCommand {}
+
     /** Raises the group to level 2. */
     @Added(level = 2)
     record Upgrade() implements TaskCommand {}

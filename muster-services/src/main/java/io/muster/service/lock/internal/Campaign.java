@@ -127,7 +127,7 @@ public final class Campaign implements AutoCloseable {
     }
 
     /** Asks the work to end, or withdraws the request if the lock is not held. */
-    synchronized void cancel() {
+    public synchronized void cancel() {
         closing = true;
         if (tenure != null) {
             tenure.cancel();

@@ -7,6 +7,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -41,6 +42,7 @@ public final class LockService implements Locks {
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final LockTable table;
+    private final CallContexts contexts;
     private final Host host;
     private final LeaseKeeper keeper;
     private final LockRequests requests;
@@ -52,12 +54,14 @@ public final class LockService implements Locks {
     private volatile long graceEnd;
 
     /** Starts the threads that renew this node's lease and, on the leader, expire the others. */
-    public LockService(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table) {
+    public LockService(
+            ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts) {
         MusterConfig config = group.node().config();
         Duration ttl = config.duration(ConfigKeys.named("muster.lease.ttl"))
                 .orElse(config.timing().electionTimeout().multipliedBy(3));
         this.group = group;
         this.table = table;
+        this.contexts = contexts;
         this.host = group.host();
         this.keeper = new LeaseKeeper(group, table, ttl);
         this.requests = new LockRequests(group, table, keeper);
@@ -144,10 +148,23 @@ public final class LockService implements Locks {
 
     @Override
     public AutoCloseable campaign(String name, Consumer<Held> onElected) {
-        return campaign(name, onElected, false);
+        return campaign(name, held -> callInScope(onElected, held), false);
     }
 
-    /** Like {@link #campaign}, but a stop of the node interrupts the callback only after the grace period. */
+    private void callInScope(Consumer<Held> onElected, Held held) {
+        try {
+            contexts.inScope(() -> {
+                onElected.accept(held);
+                return true;
+            });
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("the callback of an election failed", e);
+        }
+    }
+
+    /** Like {@link #campaign}, without a scope. A stop interrupts the callback only after the grace period. */
     public AutoCloseable campaignWithGrace(String name, Consumer<Held> onElected) {
         return campaign(name, onElected, true);
     }

@@ -50,6 +50,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
         return command instanceof TaskCommand.Upgrade
                         || command instanceof TaskCommand.Redeclare
                         || command instanceof TaskCommand.Forget
+                        || command instanceof TaskCommand.Unregister
                         || command instanceof RateCommand
                 ? 2
                 : 1;

@@ -94,14 +94,13 @@ final class ScheduleLoop {
     }
 
     private void step() throws InterruptedException {
-        View view = group.read(
-                behind ? Consistency.LINEARIZABLE : Consistency.LOCAL,
-                () -> new View(
-                        table.progress(name).orElseThrow(),
-                        table.fromEnd(name),
-                        table.control(name),
-                        table.recoveredAt(),
-                        table.logTime()));
+        View view = group.read(behind ? Consistency.LINEARIZABLE : Consistency.LOCAL, this::view)
+                .orElse(null);
+        if (view == null) {
+            // The schedule was deleted.
+            tenure.hold().close();
+            return;
+        }
         behind = false;
         clock.atLeast(view.logTime());
         TaskCommand.Run unfinished = view.progress().running();
@@ -124,6 +123,12 @@ final class ScheduleLoop {
                 catchUp(first, now, view);
             }
         }
+    }
+
+    private Optional<View> view() {
+        return table.progress(name)
+                .map(progress -> new View(
+                        progress, table.fromEnd(name), table.control(name), table.recoveredAt(), table.logTime()));
     }
 
     /** Records the due occurrences that the new declaration would lose, and then replaces the stored one. */

@@ -2,6 +2,7 @@ package io.muster.service.schedule.internal;
 
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Wakeup;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Implements {@link ClusterSchedules}. The holder of a schedule's lock runs a {@link ScheduleLoop}. */
@@ -31,24 +33,39 @@ final class ScheduleService implements ClusterSchedules {
     private final CoordinationState state;
     private final LockService locks;
     private final Map<String, Registration> registered = new ConcurrentSkipListMap<>();
+    private final Map<String, Campaign> campaigns = new ConcurrentHashMap<>();
+    private final CallContexts contexts;
+    private final Deletions deletions;
     private final Runnable unsubscribe;
 
     /** A schedule for which this node is a candidate. The signal tells its loop to read the state again. */
     record Registration(Schedule schedule, ScheduledTask task, Wakeup changed) {}
 
     ScheduleService(
-            ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state, LockService locks) {
+            ServiceGroup<CoordinationCommand, CoordinationReply> group,
+            CoordinationState state,
+            LockService locks,
+            CallContexts contexts) {
         this.group = group;
         this.state = state;
         this.locks = locks;
+        this.contexts = contexts;
+        Deletions watched = new Deletions(group, state.tasks());
+        this.deletions = watched;
         this.unsubscribe = group.subscribe(
                 notice -> {
+                    if (notice instanceof TaskTable.Deletion) {
+                        watched.check();
+                    }
                     Registration one = notice instanceof TaskTable.Changed it ? registered.get(it.name()) : null;
                     if (one != null) {
                         one.changed().signal();
                     }
                 },
-                () -> registered.values().forEach(one -> one.changed().signal()));
+                () -> {
+                    watched.check();
+                    registered.values().forEach(one -> one.changed().signal());
+                });
     }
 
     private static String stored(String name) {
@@ -61,7 +78,7 @@ final class ScheduleService implements ClusterSchedules {
         String stored = stored(name);
         Registration made = new Registration(
                 Objects.requireNonNull(schedule, "schedule"),
-                Objects.requireNonNull(task, "task"),
+                scoped(Objects.requireNonNull(task, "task")),
                 new Wakeup(group.host()));
         if (!group.fits(new TaskCommand.Redeclare(stored, Long.MAX_VALUE, schedule.toString(), true, Long.MAX_VALUE))) {
             throw new IllegalArgumentException("the name and the times of schedule '" + Names.shown(name, 40)
@@ -72,13 +89,32 @@ final class ScheduleService implements ClusterSchedules {
                     "the schedule '" + name + "' is already registered on this node: use another name");
         }
         try {
-            Campaign campaign =
-                    locks.start(stored, tenure -> new ScheduleLoop(group, state.tasks(), made, tenure).run());
-            campaign.finished().thenRun(() -> registered.remove(stored));
+            Deletions.Watch watch = deletions.watch(stored);
+            Campaign campaign = locks.start(stored, tenure -> {
+                if (!watch.isDeleted()) {
+                    new ScheduleLoop(group, state.tasks(), made, tenure).run();
+                }
+            });
+            campaigns.put(stored, campaign);
+            campaign.finished().thenRun(() -> forget(stored, campaign));
+            watch.guard(campaign);
             return campaign;
         } catch (MusterException e) {
             registered.remove(stored);
             throw e;
+        }
+    }
+
+    private ScheduledTask scoped(ScheduledTask task) {
+        return run -> contexts.inScope(() -> {
+            task.run(run);
+            return true;
+        });
+    }
+
+    private synchronized void forget(String stored, Campaign campaign) {
+        if (campaigns.remove(stored, campaign)) {
+            registered.remove(stored);
         }
     }
 
@@ -166,7 +202,26 @@ final class ScheduleService implements ClusterSchedules {
         group.call(new TaskCommand.Trigger(stored));
     }
 
+    @Override
+    public void delete(String name) {
+        String stored = existing(name);
+        // The read of the level lets this replica catch up.
+        if (group.read(group::level) < 2) {
+            throw new ServiceException(
+                    "MUSTER-0811",
+                    ServiceException.Reason.CONFLICT,
+                    "the schedule '" + name + "' was not removed: upgrade all members first");
+        }
+        Campaign own = campaigns.get(stored);
+        group.call(new TaskCommand.Unregister(stored));
+        if (own != null) {
+            own.close();
+            forget(stored, own);
+        }
+    }
+
     void stop() {
         unsubscribe.run();
+        deletions.stop();
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
@@ -33,14 +34,19 @@ final class SingletonService implements ClusterSingletons {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final CoordinationState state;
     private final LockService locks;
+    private final CallContexts contexts;
     private final Host host;
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
     SingletonService(
-            ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state, LockService locks) {
+            ServiceGroup<CoordinationCommand, CoordinationReply> group,
+            CoordinationState state,
+            LockService locks,
+            CallContexts contexts) {
         this.group = group;
         this.state = state;
         this.locks = locks;
+        this.contexts = contexts;
         this.host = group.host();
     }
 
@@ -80,10 +86,10 @@ final class SingletonService implements ClusterSingletons {
         }
         long stableAt = Waits.deadline(host, BACKOFF_MAX);
         TaskContext context = new TaskContext(tenure);
-        Throwable failure = context.attempt(() -> {
+        Throwable failure = context.attempt(() -> contexts.inScope(() -> {
             task.run(context);
-            return null;
-        });
+            return true;
+        }));
         if (tenure.cancelled()) {
             if (failure != null && !(failure instanceof InterruptedException)) {
                 UserFailures.log(

@@ -1,6 +1,7 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.MusterNode;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -22,6 +23,7 @@ public final class TaskModule implements ServiceModule {
     private final CoordinationState state = new CoordinationState();
     private final ServiceState<CoordinationCommand, CoordinationReply> handler =
             new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
+    private final CallContexts contexts;
     private volatile @Nullable Running running;
 
     private record Running(
@@ -31,6 +33,11 @@ public final class TaskModule implements ServiceModule {
             TaskInventory inventory,
             Runnable stopUpgrade,
             TimerDriver timers) {}
+
+    /** Creates the module, which runs the application's code in the scope of the given contexts. */
+    public TaskModule(CallContexts contexts) {
+        this.contexts = contexts;
+    }
 
     @Override
     public Map<String, CommandHandler> handlers() {
@@ -42,11 +49,11 @@ public final class TaskModule implements ServiceModule {
         ServiceGroup<CoordinationCommand, CoordinationReply> group =
                 new ServiceGroup<>(node, CoordinationState.GROUP, handler);
         Runnable stopUpgrade = group.startUpgrade(new TaskCommand.Upgrade());
-        LockService locks = new LockService(group, state.locks());
+        LockService locks = new LockService(group, state.locks(), contexts);
         running = new Running(
                 locks,
-                new SingletonService(group, state, locks),
-                new ScheduleService(group, state, locks),
+                new SingletonService(group, state, locks, contexts),
+                new ScheduleService(group, state, locks, contexts),
                 new TaskInventory(group, state),
                 stopUpgrade,
                 TimerDriver.start(group, new TaskCommand.Tick()));

@@ -39,6 +39,8 @@ final class TaskTable {
     private final Table<String, Control> controls;
     private final Table<RecordId, RecordRow> records;
     private final Timers<String> abandoned;
+    private final Table<String, Deletion> deletions;
+    private final Timers<String> oldDeletions;
     private final TreeSet<String> names = new TreeSet<>();
 
     /** Local to this replica: the log time of the last command that it has applied. */
@@ -87,6 +89,14 @@ final class TaskTable {
     /** The notice that an operator has changed a schedule. */
     record Changed(String name) {}
 
+    /**
+     * The last deletion of a schedule, which is also the notice of it.
+     *
+     * @param number larger than that of any earlier deletion of the name
+     * @param token the token of the holder at that time, whose commands are refused; or 0
+     */
+    record Deletion(long number, long token) {}
+
     record RecordId(String name, long number) {}
 
     TaskTable(Tables tables, LockTable locks) {
@@ -99,6 +109,8 @@ final class TaskTable {
         this.controls = tables.table("controls", String.class, Control.class);
         this.records = tables.table("records", RecordId.class, RecordRow.class);
         this.abandoned = tables.timers("abandoned", String.class);
+        this.deletions = tables.table("deletions", String.class, Deletion.class);
+        this.oldDeletions = tables.timers("old-deletions", String.class);
         schedules.index((name, before, after) -> {
             if (after == null) {
                 names.remove(name);
@@ -120,6 +132,7 @@ final class TaskTable {
             case TaskCommand.Upgrade upgrade -> new CoordinationReply.Done(now(context));
             case TaskCommand.Forget forget ->
                 removeIfVacant(forget.name()) ? new CoordinationReply.Done(now(context)) : new CoordinationReply.Busy();
+            case TaskCommand.Unregister unregister -> delete(unregister.name(), context);
             case TaskCommand.Fenced fenced -> applyFenced(fenced, context);
             case TaskCommand.Pause pause -> pause(pause, context);
             case TaskCommand.Trigger trigger -> trigger(trigger.name(), context);
@@ -132,7 +145,9 @@ final class TaskTable {
 
     private CoordinationReply applyFenced(TaskCommand.Fenced command, ApplyContext context) {
         Holder holder = locks.holder(command.name()).orElse(null);
-        if (holder == null || holder.token() != command.token()) {
+        if (holder == null
+                || holder.token() != command.token()
+                || deletion(command.name()).token() == command.token()) {
             return new CoordinationReply.Stale();
         }
         String name = command.name();
@@ -256,20 +271,41 @@ final class TaskTable {
 
     private CoordinationReply removeAbandoned(ApplyContext context) {
         abandoned.takeDue(context.time(), Timers.PER_TICK).forEach(this::removeIfVacant);
+        oldDeletions.takeDue(context.time(), Timers.PER_TICK).forEach(deletions::remove);
+        return new CoordinationReply.Done(now(context));
+    }
+
+    private CoordinationReply delete(String name, ApplyContext context) {
+        Deletion deletion = new Deletion(
+                Math.max(deletion(name).number() + 1, now(context)),
+                locks.holder(name).map(Holder::token).orElse(0L));
+        remove(name);
+        deletions.put(name, deletion);
+        oldDeletions.set(name, context.time().plus(ABANDONED_AFTER));
+        context.publish(deletion);
         return new CoordinationReply.Done(now(context));
     }
 
     private boolean removeIfVacant(String name) {
         if (locks.holder(name).isEmpty()) {
-            exits.remove(name);
-            controls.remove(name);
-            recordIds(name).forEach(records::remove);
-            schedules.remove(name);
-            fromEnd.remove(name);
-            abandoned.cancel(name);
+            remove(name);
             return true;
         }
         return false;
+    }
+
+    private void remove(String name) {
+        exits.remove(name);
+        controls.remove(name);
+        recordIds(name).forEach(records::remove);
+        schedules.remove(name);
+        fromEnd.remove(name);
+        abandoned.cancel(name);
+    }
+
+    /** Returns the last deletion of a schedule in the last 30 days, or one with the number 0. */
+    Deletion deletion(String name) {
+        return Objects.requireNonNullElse(deletions.find(name), new Deletion(0, 0));
     }
 
     private List<RecordId> recordIds(String name) {

@@ -11,10 +11,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The durable consumers of this node. Each campaigns for a lock, so the bound on campaigns applies. Thread-safe. */
 final class Consumers {
     private final LockService locks;
+    private final HandlerScope scope;
     private final List<Running> all = new CopyOnWriteArrayList<>();
 
-    Consumers(LockService locks) {
+    Consumers(LockService locks, HandlerScope scope) {
         this.locks = locks;
+        this.scope = scope;
+    }
+
+    HandlerScope scope() {
+        return scope;
     }
 
     Subscription start(DurableConsumer<?> consumer) {

@@ -70,7 +70,9 @@ record DurableView<T>(
     @Override
     public Subscription consume(String consumer, MessageHandler<TopicMessage<T>> handler) {
         return consumers.start(new DurableConsumer<>(
-                this, MessageType.checkName("consumer", consumer), Objects.requireNonNull(handler, "handler")));
+                this,
+                MessageType.checkName("consumer", consumer),
+                consumers.scope().around(handler)));
     }
 
     @Override

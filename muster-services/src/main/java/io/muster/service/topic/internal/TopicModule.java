@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -36,6 +37,7 @@ public final class TopicModule implements ServiceModule, Topics {
     private final Map<Type, MessageType<?>> types = new ConcurrentHashMap<>();
     private final List<Runnable> onStop = new ArrayList<>();
     private final Supplier<LockService> locks;
+    private final CallContexts contexts;
     private final Stalls stalls;
     private volatile @Nullable Running running;
 
@@ -43,8 +45,9 @@ public final class TopicModule implements ServiceModule, Topics {
             ServiceGroup<TopicCommand, TopicReply> group, long totalMax, Consumers consumers, TransientHub hub) {}
 
     /** Creates the module; the locks must have started before it. */
-    public TopicModule(Supplier<LockService> locks, Stalls stalls) {
+    public TopicModule(Supplier<LockService> locks, Stalls stalls, CallContexts contexts) {
         this.locks = locks;
+        this.contexts = contexts;
         this.stalls = stalls;
     }
 
@@ -56,8 +59,8 @@ public final class TopicModule implements ServiceModule, Topics {
     @Override
     public synchronized void start(MusterNode node) {
         ServiceGroup<TopicCommand, TopicReply> group = new ServiceGroup<>(node, TopicState.GROUP, handler);
-        Consumers consumers = new Consumers(locks.get());
-        TransientHub hub = new TransientHub(node);
+        Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts));
+        TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
                 group.startUpgrade(new TopicCommand.Upgrade()),
                 TimerDriver.start(group, new TopicCommand.Tick())::stop,

@@ -41,11 +41,13 @@ final class TransientHub {
     }
 
     private final MusterNode node;
+    private final HandlerScope scope;
     private final List<TransientSubscriber<?>> subscribers = new CopyOnWriteArrayList<>();
     private Map<String, PeerQueue> peers = Map.of();
     private long peersUntil;
 
-    TransientHub(MusterNode node) {
+    TransientHub(MusterNode node, HandlerScope scope) {
+        this.scope = scope;
         this.node = node;
         // The handler ends with the node.
         var unused = node.requests().serve(REQUEST_TOPIC, body -> {
@@ -71,8 +73,8 @@ final class TransientHub {
                     throw new OverloadedException(
                             "the " + SUBSCRIBERS_MAX + " subscribers of this node", Driver.IDLE, null);
                 }
-                TransientSubscriber<T> subscriber = new TransientSubscriber<>(
-                        node, name, type, Objects.requireNonNull(handler, "handler"), subscribers::remove);
+                TransientSubscriber<T> subscriber =
+                        new TransientSubscriber<>(node, name, type, scope.around(handler), subscribers::remove);
                 subscribers.add(subscriber);
                 return subscriber;
             }
