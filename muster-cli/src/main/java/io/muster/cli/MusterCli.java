@@ -66,6 +66,9 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new PlacementVerbs(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
+                .addSubcommand(new JobVerbs(cli))
+                .addSubcommand(new QueueVerbs(cli))
+                .addSubcommand(new StoredScheduleVerbs(cli))
                 .addSubcommand(new EntityVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         line.getCommandSpec()

@@ -38,4 +38,9 @@ final class ScheduleVerbs implements Runnable {
         cli.output.change(
                 "a run of " + name + " is requested", () -> cli.client().triggerSchedule(name));
     }
+
+    @Command(name = "delete", description = "Removes a schedule until a node registers it again.")
+    void delete(@Parameters(paramLabel = "NAME") String name) {
+        cli.output.change(name + " is deleted", () -> cli.client().deleteSchedule(name));
+    }
 }

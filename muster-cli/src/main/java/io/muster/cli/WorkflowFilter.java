@@ -70,7 +70,7 @@ class WorkflowFilter {
         return pairs;
     }
 
-    private static @Nullable Instant time(String option, @Nullable String text) {
+    static @Nullable Instant time(String option, @Nullable String text) {
         try {
             if (text == null) {
                 return null;

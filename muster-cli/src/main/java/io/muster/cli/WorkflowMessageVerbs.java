@@ -1,18 +1,10 @@
 package io.muster.cli;
 
-import io.muster.MusterConfig;
 import io.muster.service.internal.json.Json;
 import io.muster.service.management.WorkflowOperations;
-import io.muster.service.workflow.StartOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 /** The verbs below {@code workflows} that send a value. */
 class WorkflowMessageVerbs {
-    private static final String JSON = "The value as JSON, or @FILE.";
+    static final String JSON = "The value as JSON, or @FILE.";
 
     final CommonOptions cli;
 
@@ -43,27 +35,8 @@ class WorkflowMessageVerbs {
         }
     }
 
-    /** The options of a start. */
-    static final class Start {
-        @Option(names = "--delay", paramLabel = "TIME", description = "The time before the code begins.")
-        Duration delay = Duration.ZERO;
-
-        @Option(
-                names = "--deadline",
-                paramLabel = "TIME",
-                description = "Cancels it at a time such as 2026-01-31T12:00:00Z, or after a duration.")
-        @Nullable
-        String deadline;
-
-        @Option(names = "--attribute", paramLabel = "NAME=VALUE", description = "An attribute for search; repeatable.")
-        List<String> attributes = new ArrayList<>();
-
-        @Option(
-                names = "--if-closed",
-                paramLabel = "RULE",
-                description = "For the key of a closed execution: ${COMPLETION-CANDIDATES}.")
-        StartOptions.IfClosed ifClosed = StartOptions.IfClosed.KEEP;
-
+    /** The options of a start, which can also send a signal. */
+    static final class Start extends StartFlags.Single {
         @Option(names = "--signal", paramLabel = "NAME", description = "Sends this signal, also to an open execution.")
         @Nullable
         String signal;
@@ -71,25 +44,6 @@ class WorkflowMessageVerbs {
         @Option(names = "--value", paramLabel = "JSON", description = "The value of that signal, or @FILE.")
         @Nullable
         String value;
-
-        StartOptions options() {
-            StartOptions options = StartOptions.DEFAULT.withDelay(delay).withIfClosed(ifClosed);
-            for (Map.Entry<String, String> pair :
-                    WorkflowFilter.pairs(attributes).entrySet()) {
-                options = options.withAttribute(pair.getKey(), pair.getValue());
-            }
-            if (deadline == null) {
-                return options;
-            }
-            try {
-                return deadline.matches("\\d{4}-.*")
-                        ? options.withDeadline(OffsetDateTime.parse(deadline).toInstant())
-                        : options.withDeadline(MusterConfig.duration(deadline));
-            } catch (DateTimeParseException e) {
-                throw new IllegalArgumentException(
-                        "--deadline is '" + deadline + "': use 2026-01-31T12:00:00Z, or a duration such as 2h", e);
-            }
-        }
 
         WorkflowOperations.@Nullable Message message(Delivery delivery) {
             if (signal != null && value != null) {
@@ -109,7 +63,8 @@ class WorkflowMessageVerbs {
         return cli.client().workflowOperations();
     }
 
-    private static String json(String argument) {
+    /** Returns the JSON that an argument has, or that the file of {@code @FILE} has. */
+    static String json(String argument) {
         try {
             String text = argument.startsWith("@") ? Files.readString(Path.of(argument.substring(1))) : argument;
             Json.parseExactly(text);

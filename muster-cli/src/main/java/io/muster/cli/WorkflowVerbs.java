@@ -38,20 +38,22 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
 
     @Override
     public void run() {
-        print(cli.client()
-                .workflows(WorkflowQuery.ALL
-                        .withType(type)
-                        .withState(state)
-                        .withKeyPrefix(prefix)
-                        .withCursor(after)
-                        .withLimit(limit)));
+        print(
+                cli.output,
+                cli.client()
+                        .workflows(WorkflowQuery.ALL
+                                .withType(type)
+                                .withState(state)
+                                .withKeyPrefix(prefix)
+                                .withCursor(after)
+                                .withLimit(limit)));
     }
 
-    private void print(WorkflowPage page) {
-        cli.output.either(page, () -> {
-            cli.output.table(page.executions(), ExecutionReport.COLUMNS.toArray(String[]::new));
+    static void print(Output output, WorkflowPage page) {
+        output.either(page, () -> {
+            output.table(page.executions(), ExecutionReport.COLUMNS.toArray(String[]::new));
             if (!page.cursor().isEmpty()) {
-                cli.output.note("there are more: add --after=" + page.cursor());
+                output.note("there are more: add --after=" + page.cursor());
             }
         });
     }
@@ -69,7 +71,7 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
             @Option(names = "--limit", paramLabel = "N", defaultValue = "100", description = "The page size.")
                     int size) {
         refuseEarlyFilter();
-        print(operations().search(filter.search().withLimit(size)));
+        print(cli.output, operations().search(filter.search().withLimit(size)));
     }
 
     @Command(name = "counts", description = "Counts the executions by type and state.")

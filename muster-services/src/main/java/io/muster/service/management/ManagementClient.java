@@ -292,6 +292,26 @@ public final class ManagementClient implements AutoCloseable {
         endpoints.post("schedules/trigger", "name", name);
     }
 
+    /** Removes a schedule, and ends its registration on every node. */
+    public void deleteSchedule(String name) {
+        endpoints.post("schedules/delete", "name", name);
+    }
+
+    /** {@return the calls that inspect and control queues} */
+    public QueueOperations queueOperations() {
+        return new QueueOperations(endpoints);
+    }
+
+    /** {@return the calls that list and enqueue jobs} */
+    public JobOperations jobOperations() {
+        return new JobOperations(endpoints);
+    }
+
+    /** {@return the calls that create and control stored schedules} */
+    public StoredScheduleOperations storedScheduleOperations() {
+        return new StoredScheduleOperations(endpoints);
+    }
+
     /** {@return all shards} */
     public List<ShardStatus> shards() {
         return endpoints.list(ShardStatus.class, "shards");

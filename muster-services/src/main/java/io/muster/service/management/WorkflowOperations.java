@@ -234,6 +234,17 @@ public final class WorkflowOperations {
      */
     public Started start(
             String type, String key, @Nullable String input, StartOptions options, @Nullable Message signal) {
+        List<@Nullable Object> parameters = startParameters(input, options);
+        if (signal == null) {
+            add(parameters, "type", type, "key", key);
+        } else {
+            add(parameters, message(type, key, "signal", signal));
+        }
+        return endpoints.post(Started.class, "workflows/start", parameters.toArray());
+    }
+
+    /** Leaves out the options that have their defaults, because an older release refuses unknown parameters. */
+    static List<@Nullable Object> startParameters(@Nullable String input, StartOptions options) {
         String deadline = options.deadline()
                 .map(Instant::toString)
                 .or(() -> options.timeLimit().map(limit -> limit.toMillis() + "ms"))
@@ -241,13 +252,17 @@ public final class WorkflowOperations {
         List<@Nullable Object> parameters = new ArrayList<>();
         add(parameters, "input", input == null ? null : new Endpoints.Value(input));
         add(parameters, "delay", options.delay().toMillis() + "ms", "deadline", deadline);
-        add(parameters, "attribute", pairs(options.attributes()), "ifClosed", options.ifClosed());
-        if (signal == null) {
-            add(parameters, "type", type, "key", key);
-        } else {
-            add(parameters, message(type, key, "signal", signal));
-        }
-        return endpoints.post(Started.class, "workflows/start", parameters.toArray());
+        add(
+                parameters,
+                "attribute",
+                pairs(options.attributes()),
+                "startAt",
+                options.startAt().orElse(null));
+        add(parameters, "ifClosed", options.ifClosed() == StartOptions.IfClosed.KEEP ? null : options.ifClosed());
+        add(parameters, "queue", options.queue().isEmpty() ? null : options.queue());
+        add(parameters, "queueKey", options.queueKey().isEmpty() ? null : options.queueKey());
+        add(parameters, "priority", options.priority() == 0 ? null : options.priority());
+        return parameters;
     }
 
     /** Sends a signal. */
@@ -286,7 +301,7 @@ public final class WorkflowOperations {
         return parameters.toArray();
     }
 
-    private static void add(List<@Nullable Object> parameters, @Nullable Object... namesAndValues) {
+    static void add(List<@Nullable Object> parameters, @Nullable Object... namesAndValues) {
         parameters.addAll(Arrays.asList(namesAndValues));
     }
 

@@ -3,7 +3,9 @@ package io.muster.service.internal.json;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -124,6 +126,10 @@ public final class Json {
             return raw.getField((String) value).get(null);
         } else if (raw == Instant.class) {
             return Instant.parse((String) value);
+        } else if (raw == Duration.class) {
+            return Duration.parse((String) value);
+        } else if (raw == ZoneId.class) {
+            return ZoneId.of((String) value);
         } else if (raw == int.class) {
             return Math.toIntExact((Long) value);
         }

@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.MusterConfig;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.json.Json;
+import io.muster.service.workflow.StartOptions;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The checked parameters of a request, from its query and from a JSON object in its body. */
@@ -51,7 +53,7 @@ final class Arguments {
                         parts.length == 1 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
             }
         }
-        body(route.takes("value") ? VALUES_MAX : BODY_MAX)
+        body(route.takes("value") || route.takes("input") ? VALUES_MAX : BODY_MAX)
                 .forEach((name, value) -> putMember(route, String.valueOf(name), value));
         for (String declared : route.parameters()) {
             String name = declared.replace("!", "");
@@ -129,6 +131,14 @@ final class Arguments {
         return Optional.of(text(name)).filter(text -> !text.isEmpty());
     }
 
+    /** Reads a setting that keeps its value if the parameter is absent, and loses it for {@code none}. */
+    <T> Optional<T> changed(String name, @Nullable T present, Function<String, Optional<T>> read) {
+        if (text(name).isEmpty()) {
+            return Optional.ofNullable(present);
+        }
+        return text(name).equalsIgnoreCase("none") ? Optional.empty() : read.apply(name);
+    }
+
     Optional<Instant> instant(String name) {
         try {
             // An unescaped plus in a query arrives as a space.
@@ -176,6 +186,27 @@ final class Arguments {
                         .orElseThrow(() -> invalid(name, "one of " + EnumSet.allOf(type))));
     }
 
+    /** Returns the options of a start. Those that the route does not take have their defaults. */
+    StartOptions startOptions() {
+        StartOptions options = StartOptions.DEFAULT
+                .withDelay(duration("delay").orElse(Duration.ZERO))
+                .withIfClosed(choice("ifClosed", StartOptions.IfClosed.class).orElse(StartOptions.IfClosed.KEEP))
+                .withPriority(number("priority", 0));
+        if (optional("startAt").isPresent() && options.delay().isPositive()) {
+            throw new Rejection(400, "the start has both 'delay' and 'startAt': give one of them");
+        }
+        options = instant("startAt").map(options::withStartAt).orElse(options);
+        options = optional("queue").map(options::withQueue).orElse(options);
+        options = optional("queueKey").map(options::withQueueKey).orElse(options);
+        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+            options = options.withAttribute(attribute.getKey(), attribute.getValue());
+        }
+        if (text("deadline").matches("\\d{4}-.*")) {
+            return options.withDeadline(instant("deadline").orElseThrow());
+        }
+        return duration("deadline").map(options::withDeadline).orElse(options);
+    }
+
     Duration timeout() {
         Duration timeout = text("timeout").isEmpty() ? Duration.ofSeconds(30) : MusterConfig.duration(text("timeout"));
         if (!timeout.isPositive() || timeout.compareTo(TIMEOUT_MAX) > 0) {
@@ -184,7 +215,7 @@ final class Arguments {
         return timeout;
     }
 
-    private Rejection invalid(String name, String wanted) {
+    Rejection invalid(String name, String wanted) {
         return new Rejection(400, name + " is '" + Names.shown(text(name), 40) + "': use " + wanted);
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -30,23 +31,18 @@ public final class ManagementApi {
     public static final String MINORITY = "Muster-Minority";
 
     private static final Logger AUDIT = System.getLogger("io.muster.audit");
-    private static final Map<String, String> FILES = Map.of(
-            "index.html",
-            "text/html",
+    private static final Set<String> SCRIPTS = Set.of(
             "app.js",
-            "text/javascript",
             "common.js",
-            "text/javascript",
             "workflows.js",
-            "text/javascript",
             "execution.js",
-            "text/javascript",
             "send.js",
-            "text/javascript",
-            "app.css",
-            "text/css",
-            "icon.svg",
-            "image/svg+xml");
+            "form.js",
+            "queues.js",
+            "jobs.js",
+            "stored-schedules.js");
+    private static final Map<String, String> FILES =
+            Map.of("index.html", "text/html", "app.css", "text/css", "icon.svg", "image/svg+xml");
 
     private final Map<String, Route> routes = new TreeMap<>();
     private final MusterNode node;
@@ -219,7 +215,7 @@ public final class ManagementApi {
             return ApiResponse.json(302, Map.of()).with("Location", "../ui");
         }
         String name = path.equals("ui") ? "index.html" : path.substring(3);
-        String type = FILES.get(name);
+        String type = SCRIPTS.contains(name) ? "text/javascript" : FILES.get(name);
         if (type == null) {
             return ApiResponse.error(
                     404, "MUSTER-0772", Outcome.DEFINITE, "MUSTER-0772 the dashboard has no such file");

@@ -15,17 +15,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the OpenAPI description from the routes and the records that they return. */
 final class OpenApi {
-    private static final Map<String, String> PARAMETERS = Map.of(
-            "timeout", "Limit of a change of members or leaders, a snapshot, a backup or a request; 30s by default.",
-            "group", "A group name.",
-            "attribute", "name=value; it may be repeated.",
-            "input", "JSON text in the query, or any value as a member of the body.",
-            "value", "JSON text in the query, or any value as a member of the body.",
-            "deadline", "A time such as 2026-01-31T12:00:00Z, or a duration after the delay.",
-            "after", "Where the previous page or stream ended.",
-            "limit", "The page size, 1 to 1000; 100 by default.",
-            "node", "The id of the node that receives the request.",
-            "address", "The advertised host:port of the cluster port.");
+    private static final Map<String, String> PARAMETERS = Map.ofEntries(
+            Map.entry(
+                    "timeout",
+                    "Limit of a change of members or leaders, a snapshot, a backup or a request; 30s by default."),
+            Map.entry("group", "A group name."),
+            Map.entry("attribute", "name=value; it may be repeated."),
+            Map.entry("input", "JSON text in the query, or any value as a member of the body."),
+            Map.entry("value", "JSON text in the query, or any value as a member of the body."),
+            Map.entry("deadline", "A time such as 2026-01-31T12:00:00Z, or a duration after the delay."),
+            Map.entry("after", "Where the previous page or stream ended."),
+            Map.entry("limit", "The page size, 1 to 1000; 100 by default."),
+            Map.entry("node", "The id of the node that receives the request."),
+            Map.entry("address", "The advertised host:port of the cluster port."),
+            Map.entry("rate", "Such as 100/s or 600 per minute; none removes it."),
+            Map.entry("keyRate", "Like rate, for each queue key."),
+            Map.entry("every", "A fixed rate, such as 90s or 2h."),
+            Map.entry("startAt", "A time such as 2026-01-31T12:00:00Z, instead of a delay."),
+            Map.entry("start", "A time such as 2026-01-31T12:00:00Z; none removes it."),
+            Map.entry("end", "A time such as 2026-01-31T12:00:00Z; none removes it."),
+            Map.entry("overlap", "skip, queue or allow."));
 
     private final Map<String, Object> schemas = new TreeMap<>();
 
@@ -92,8 +101,9 @@ final class OpenApi {
         String name = declared.replace("!", "");
         String type =
                 switch (name) {
-                    case "limit", "weight", "slot" -> "integer";
-                    case "learner", "dryRun", "all" -> "boolean";
+                    case "limit", "weight", "slot", "priority", "concurrency", "keyConcurrency", "capacity" ->
+                        "integer";
+                    case "learner", "dryRun", "all", "create" -> "boolean";
                     default -> "string";
                 };
         return object(

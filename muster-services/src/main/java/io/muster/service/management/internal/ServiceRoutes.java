@@ -25,6 +25,9 @@ record ServiceRoutes(Services services) {
         return Stream.of(
                         tasks(),
                         new WorkflowRoutes(this::workflows).routes(),
+                        new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),
+                        new JobRoutes(() -> with(Service.WORKFLOWS)).routes(),
+                        new StoredScheduleRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         topicRoutes(),
                         deadLetters(),
                         entityStates())
@@ -69,6 +72,11 @@ record ServiceRoutes(Services services) {
                         .pause(in.text("name"))),
                 Route.change("schedules/resume", "name!", "Ends the pause of a schedule.", in -> schedules()
                         .resume(in.text("name"))),
+                Route.change(
+                        "schedules/delete",
+                        "name!",
+                        "Removes a schedule, and ends its registrations.",
+                        in -> schedules().delete(in.text("name"))),
                 Route.change("schedules/trigger", "name!", "Requests one run.", in -> schedules()
                         .trigger(in.text("name"))));
     }

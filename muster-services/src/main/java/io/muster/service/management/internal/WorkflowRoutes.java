@@ -3,7 +3,6 @@ package io.muster.service.management.internal;
 import io.muster.ServiceException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
-import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowHandle;
@@ -15,7 +14,6 @@ import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.JsonCalls;
 import io.muster.service.workflow.internal.WorkflowClient;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +25,11 @@ import java.util.stream.Stream;
 
 /** The routes below {@code workflows}. */
 record WorkflowRoutes(Supplier<Workflows> workflows) {
+    /** The parameters of a start that the occurrences of a stored schedule can have too. */
+    static final String OCCURRENCE = "input delay deadline attribute queue queueKey priority";
+
+    static final String START = OCCURRENCE + " startAt ifClosed";
+
     private static final String FILTER = "type state attribute since before after limit";
     private static final String MESSAGE = "type! key! name! value! valueType idempotencyKey";
 
@@ -141,7 +144,7 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
         return List.of(
                 Route.post(
                         "workflows/start",
-                        "type! key! input delay deadline attribute ifClosed signal value valueType idempotencyKey",
+                        "type! key! " + START + " signal value valueType idempotencyKey",
                         "Starts an execution. With a signal, it signals an open execution instead, if there is one.",
                         WorkflowViews.Started.class,
                         this::start),
@@ -237,22 +240,9 @@ record WorkflowRoutes(Supplier<Workflows> workflows) {
                         in.text("type"),
                         in.text("key"),
                         in.json("input"),
-                        options(in),
+                        in.startOptions(),
                         signals ? message(in, "signal") : null);
         return new WorkflowViews.Started(started.runId(), started.created());
-    }
-
-    private static StartOptions options(Arguments in) {
-        StartOptions options = StartOptions.DEFAULT
-                .withDelay(in.duration("delay").orElse(Duration.ZERO))
-                .withIfClosed(in.choice("ifClosed", StartOptions.IfClosed.class).orElse(StartOptions.IfClosed.KEEP));
-        for (Map.Entry<String, String> attribute : in.attributes.entrySet()) {
-            options = options.withAttribute(attribute.getKey(), attribute.getValue());
-        }
-        if (in.text("deadline").matches("\\d{4}-.*")) {
-            return options.withDeadline(in.instant("deadline").orElseThrow());
-        }
-        return in.duration("deadline").map(options::withDeadline).orElse(options);
     }
 
     private static JsonCalls.Message message(Arguments in, String name) {

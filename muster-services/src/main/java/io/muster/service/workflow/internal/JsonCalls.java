@@ -81,21 +81,26 @@ public final class JsonCalls {
     public WorkflowHandle<?> start(
             String type, String key, String input, StartOptions options, @Nullable Message message) {
         WorkflowType workflow = require(type);
-        String what = "the input of workflow '" + type + "' is no " + inputName(workflow);
-        if (input.isEmpty() && !workflow.inputCodec().type().equals(Void.class)) {
-            throw unfit(what + ": it is missing; give it as JSON");
-        }
-        Object value;
-        try {
-            value = decode(workflow.inputCodec(), input.isEmpty() ? "null" : input);
-        } catch (IllegalArgumentException e) {
-            throw unfit(what + ": " + e.getMessage());
-        }
+        Object value = input(workflow, input);
         var code = (Class<? extends WorkflowCode<@Nullable Object, @Nullable Object>>) workflow.codeClass();
         return message == null
                 ? client.<@Nullable Object>start(workflow, key, value, options)
                 : client.signalWithStart(
                         code, key, value, message.name(), value(workflow, message), message.idempotencyKey(), options);
+    }
+
+    /** Decodes the input of a workflow or the argument of a job, or throws {@link ServiceException}. */
+    public @Nullable Object input(WorkflowType workflow, String json) {
+        String what = (workflow.job() ? "the argument of '" : "the input of workflow '") + workflow.name() + "' is no "
+                + inputName(workflow);
+        if (json.isEmpty() && !workflow.inputCodec().type().equals(Void.class)) {
+            throw unfit(what + ": it is missing; give it as JSON");
+        }
+        try {
+            return decode(workflow.inputCodec(), json.isEmpty() ? "null" : json);
+        } catch (IllegalArgumentException e) {
+            throw unfit(what + ": " + e.getMessage());
+        }
     }
 
     /** Sends a signal. */
@@ -160,7 +165,8 @@ public final class JsonCalls {
         return codec.decode(codec.fromJson(json));
     }
 
-    private WorkflowType require(String type) {
+    /** Returns a workflow or job by its stored name, or throws {@link ServiceException}. */
+    public WorkflowType require(String type) {
         return Objects.requireNonNullElseGet(catalog.workflow(type), () -> {
             throw new ServiceException(
                     "MUSTER-0961",

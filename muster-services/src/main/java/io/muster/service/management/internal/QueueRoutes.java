@@ -1,0 +1,113 @@
+package io.muster.service.management.internal;
+
+import io.muster.ServiceException;
+import io.muster.service.Services;
+import io.muster.service.management.QueueOperations;
+import io.muster.service.queue.QueueLimits;
+import io.muster.service.queue.QueueStatus;
+import io.muster.service.queue.Queues;
+import io.muster.service.queue.Rate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The routes below {@code queues}. */
+record QueueRoutes(Supplier<Services> services) {
+    private static final String LIMITS = "concurrency rate keyConcurrency keyRate capacity";
+
+    List<Route> routes() {
+        return List.of(
+                Route.list(
+                        "queues",
+                        "",
+                        "Lists the queues.",
+                        QueueOperations.QueueInfo.class,
+                        in -> queues().list().stream().map(this::shown).toList()),
+                Route.get(
+                        "queues/status",
+                        "name!",
+                        "Describes a queue.",
+                        QueueOperations.QueueInfo.class,
+                        in -> shown(queues().status(in.text("name")))),
+                Route.post(
+                        "queues/limits",
+                        "name! create " + LIMITS,
+                        "Changes the given limits of a queue, and keeps the others. With create, the queue may be new.",
+                        QueueOperations.QueueInfo.class,
+                        this::changeLimits),
+                Route.change("queues/reset", "name!", "Returns to the configured limits.", in -> queues().resetLimits(
+                                in.text("name"))),
+                Route.change("queues/pause", "name!", "Stops granting slots.", in -> queues().pause(in.text("name"))),
+                Route.change(
+                        "queues/resume", "name!", "Ends the pause of a queue.", in -> queues().resume(in.text("name"))),
+                Route.change("queues/delete", "name!", "Removes a queue that has no work.", in -> queues().delete(
+                                in.text("name"))));
+    }
+
+    private Queues queues() {
+        return services.get().queues();
+    }
+
+    private QueueOperations.QueueInfo changeLimits(Arguments in) {
+        if (!in.flag("create")
+                && Stream.of(LIMITS.split(" ", -1))
+                        .allMatch(limit -> in.text(limit).isEmpty())) {
+            throw new Rejection(400, "no limit is given: give one of " + LIMITS.replace(" ", ", "));
+        }
+        QueueLimits old = present(in);
+        QueueLimits limits = new QueueLimits(
+                in.number("concurrency", old.concurrency()),
+                rate(in, "rate", old.rate()),
+                in.number("keyConcurrency", old.keyConcurrency()),
+                rate(in, "keyRate", old.keyRate()),
+                in.number("capacity", old.capacity()));
+        queues().setLimits(in.text("name"), limits);
+        return shown(queues().status(in.text("name")));
+    }
+
+    /** A misspelled name must not declare a queue. */
+    private QueueLimits present(Arguments in) {
+        try {
+            return queues().status(in.text("name")).limits().orElse(QueueLimits.NONE);
+        } catch (ServiceException e) {
+            if (e.reason() != ServiceException.Reason.NOT_FOUND) {
+                throw e;
+            } else if (!in.flag("create")) {
+                throw new Rejection(
+                        404,
+                        "there is no queue '" + in.text("name")
+                                + "': check the name, or declare it with create=true (--create)");
+            }
+            return QueueLimits.NONE;
+        }
+    }
+
+    private static @Nullable Rate rate(Arguments in, String name, @Nullable Rate present) {
+        return in.changed(name, present, given -> in.optional(given).map(Rate::parse))
+                .orElse(null);
+    }
+
+    private QueueOperations.QueueInfo shown(QueueStatus queue) {
+        Instant now = services.get().node().host().clock().instant();
+        QueueLimits limits = queue.limits().orElse(QueueLimits.NONE);
+        return new QueueOperations.QueueInfo(
+                queue.name(),
+                queue.limits().isPresent(),
+                queue.overridden(),
+                queue.paused(),
+                queue.waiting(),
+                queue.running(),
+                queue.oldest()
+                        .map(since -> Math.max(0, Duration.between(since, now).toSeconds()))
+                        .orElse(0L),
+                limits.concurrency(),
+                Objects.toString(limits.rate(), ""),
+                limits.keyConcurrency(),
+                Objects.toString(limits.keyRate(), ""),
+                limits.capacity());
+    }
+}

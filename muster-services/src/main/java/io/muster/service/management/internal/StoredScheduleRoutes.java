@@ -1,0 +1,137 @@
+package io.muster.service.management.internal;
+
+import io.muster.ServiceException;
+import io.muster.service.Services;
+import io.muster.service.job.Overlap;
+import io.muster.service.job.StoredSchedule;
+import io.muster.service.job.StoredScheduleStatus;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.job.internal.schedule.StoredScheduleClient;
+import io.muster.service.management.StoredScheduleOperations;
+import io.muster.service.workflow.internal.JsonCalls;
+import io.muster.service.workflow.internal.WorkflowClient;
+import io.muster.service.workflow.internal.WorkflowType;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The routes below {@code stored-schedules}. No response contains the argument of a schedule. */
+record StoredScheduleRoutes(Supplier<Services> services) {
+    private static final String TIMES = "cron every zone start end overlap catchUp";
+
+    List<Route> routes() {
+        return List.of(
+                Route.list(
+                        "stored-schedules",
+                        "prefix after limit",
+                        "Lists the stored schedules by name.",
+                        StoredScheduleStatus.class,
+                        in -> schedules().list(in.text("prefix"), in.text("after"), in.number("limit", 100))),
+                Route.get(
+                        "stored-schedules/status",
+                        "name!",
+                        "Describes a stored schedule.",
+                        StoredScheduleStatus.class,
+                        this::find),
+                Route.post(
+                        "stored-schedules/put",
+                        "name! type! " + TIMES + " " + WorkflowRoutes.OCCURRENCE,
+                        "Creates or replaces a stored schedule.",
+                        StoredScheduleOperations.Stored.class,
+                        this::put),
+                Route.change(
+                        "stored-schedules/reschedule",
+                        "name! " + TIMES,
+                        "Changes the given times, and keeps the rest.",
+                        this::reschedule),
+                Route.change("stored-schedules/pause", "name!", "Stops starting occurrences.", in -> schedules()
+                        .pause(in.text("name"))),
+                Route.change(
+                        "stored-schedules/resume", "name!", "Ends the pause of a stored schedule.", in -> schedules()
+                                .resume(in.text("name"))),
+                Route.change(
+                        "stored-schedules/backfill",
+                        "name! from! to!",
+                        "Starts the occurrences of a past period.",
+                        this::backfill),
+                Route.change("stored-schedules/cancel-backfill", "name!", "Ends a backfill.", in -> schedules()
+                        .cancelBackfill(in.text("name"))),
+                Route.change("stored-schedules/delete", "name!", "Removes a stored schedule.", this::delete));
+    }
+
+    private StoredSchedules schedules() {
+        return services.get().storedSchedules();
+    }
+
+    private StoredScheduleStatus find(Arguments in) {
+        return schedules().find(in.text("name")).orElseThrow(() -> unknown(in));
+    }
+
+    private static ServiceException unknown(Arguments in) {
+        return new ServiceException(
+                "MUSTER-0913",
+                ServiceException.Reason.NOT_FOUND,
+                "there is no stored schedule '" + in.text("name") + "': list them for their names");
+    }
+
+    private StoredScheduleOperations.Stored put(Arguments in) {
+        if ((in.text("cron") + in.text("every")).isEmpty()) {
+            throw new Rejection(400, "the schedule has no times: give 'cron' or 'every'");
+        }
+        // The parameters replace this period, so it only supplies the other defaults.
+        StoredSchedule times = times(in, StoredSchedule.every(Duration.ofDays(1)));
+        JsonCalls json = ((WorkflowClient) services.get().workflows()).json();
+        WorkflowType type = json.require(in.text("type"));
+        return new StoredScheduleOperations.Stored(((StoredScheduleClient) schedules())
+                .put(in.text("name"), times, type, json.input(type, in.json("input")), in.startOptions()));
+    }
+
+    private void reschedule(Arguments in) {
+        if (Stream.of(TIMES.split(" ", -1)).allMatch(name -> in.text(name).isEmpty())) {
+            throw new Rejection(400, "no change is given: give one of " + TIMES.replace(" ", ", "));
+        }
+        schedules().reschedule(in.text("name"), times(in, find(in).schedule()));
+    }
+
+    private static StoredSchedule times(Arguments in, StoredSchedule old) {
+        Optional<String> cron = in.optional("cron").map(String::strip);
+        Optional<Duration> every = in.duration("every");
+        if (cron.isPresent() && every.isPresent()) {
+            throw new Rejection(400, "the schedule has both 'cron' and 'every': give one of them");
+        }
+        return new StoredSchedule(
+                cron.orElse(every.isPresent() ? "" : old.cron()),
+                zone(in).orElse(old.zone()),
+                every.orElse(cron.isPresent() ? Duration.ZERO : old.period()),
+                in.changed("start", old.start(), in::instant).orElse(null),
+                in.changed("end", old.end(), in::instant).orElse(null),
+                in.choice("overlap", Overlap.class).orElse(old.overlap()),
+                in.duration("catchUp").orElse(old.catchUp()));
+    }
+
+    private static Optional<ZoneId> zone(Arguments in) {
+        try {
+            return in.optional("zone").map(ZoneId::of);
+        } catch (DateTimeException e) {
+            throw in.invalid("zone", "a zone such as Europe/Oslo or UTC");
+        }
+    }
+
+    private void backfill(Arguments in) {
+        schedules()
+                .backfill(
+                        in.text("name"),
+                        in.instant("from").orElseThrow(),
+                        in.instant("to").orElseThrow());
+    }
+
+    private void delete(Arguments in) {
+        if (!schedules().delete(in.text("name"))) {
+            throw unknown(in);
+        }
+    }
+}
