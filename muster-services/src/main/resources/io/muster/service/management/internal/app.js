@@ -1,6 +1,9 @@
 // The dashboard: its frame and its simpler views.
 import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
 import { execution } from './execution.js';
+import { jobs } from './jobs.js';
+import { queues } from './queues.js';
+import { storedSchedules } from './stored-schedules.js';
 import { workflows } from './workflows.js';
 
 const SAMPLES = 60;
@@ -128,7 +131,9 @@ async function overview() {
 }
 
 async function schedules() {
-  show('schedule-list', table(await call('schedules'), 'There are no schedules.', {
+  const all = await call('schedules');
+  if (!all.some(schedule => schedule.name === state.schedule)) state.schedule = null;
+  show('schedule-list', table(all, 'There are no schedules.', {
     Name: ({ name }) => link(name, () => { state.schedule = name; }),
     Times: schedule => schedule.times,
     State: schedule => badge(schedule.paused ? 'paused' : !schedule.holder ? 'unattended'
@@ -138,7 +143,8 @@ async function schedules() {
     Last: schedule => schedule.last && badge(schedule.last.outcome),
     '': ({ name, paused }) => actions(
       paused ? ['Resume', 'schedules/resume', { name }] : ['Pause', 'schedules/pause', { name }],
-      ['Run now', 'schedules/trigger', { name }]),
+      ['Run now', 'schedules/trigger', { name }],
+      ['Delete', 'schedules/delete', { name }, `Delete ${name} and its records? It returns when a node registers it again.`]),
   }));
   byId('runs').hidden = !state.schedule;
   if (!state.schedule) return;
@@ -202,6 +208,9 @@ const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
   { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
   { id: 'execution', tab: 'workflows', path: /^#\/workflows\/[^/]+\/./, draw: execution, service: 'workflows' },
+  { id: 'jobs', title: 'Jobs', draw: jobs, service: 'workflows' },
+  { id: 'queues', title: 'Queues', draw: queues, service: 'workflows' },
+  { id: 'stored-schedules', title: 'Stored schedules', draw: storedSchedules, service: 'workflows' },
   { id: 'schedules', title: 'Schedules', draw: schedules, service: 'locks' },
   { id: 'locks', title: 'Locks', draw: locks, service: 'locks' },
   { id: 'dead-letters', title: 'Dead letters', draw: deadLetters, service: 'entities' },
@@ -263,7 +272,7 @@ byId('theme').onclick = () => {
   const theme = (document.documentElement.dataset.theme || system) === 'dark' ? 'light' : 'dark';
   localStorage.setItem('muster-theme', document.documentElement.dataset.theme = theme);
 };
-window.onhashchange = () => { banner('notice', ''); byId('send').close(); scrollTo(0, 0); refresh(); };
+window.onhashchange = () => { banner('notice', ''); byId('send').close(); byId('ask').close(); scrollTo(0, 0); refresh(); };
 document.documentElement.dataset.theme = localStorage.getItem('muster-theme') ?? '';
 state.draw = draw;
 poll();

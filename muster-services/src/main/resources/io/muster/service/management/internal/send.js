@@ -72,7 +72,8 @@ async function submit() {
   const { kind, run, idempotencyKey } = current;
   const [name, valueType] = JSON.parse(field('message').value || '[]');
   if (kind === 'start') {
-    const given = Object.fromEntries(['type', 'key', 'delay', 'deadline', 'ifClosed'].map(each => [each, field(each).value]));
+    const given = Object.fromEntries(['type', 'key', 'delay', 'startAt', 'deadline', 'ifClosed', 'queue', 'queueKey', 'priority']
+      .map(each => [each, field(each).value]));
     const started = await call('workflows/start',
       { ...given, attribute: attributesOf(field('attribute').value), ...(name && { signal: name, valueType, idempotencyKey }) },
       'POST', body(name ? ['input', 'value'] : ['input']));

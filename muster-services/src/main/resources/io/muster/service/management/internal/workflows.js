@@ -96,13 +96,19 @@ function showCounts(counts) {
   show('workflow-counts', ...(types.length ? [] : [element('div', 'muted', 'There are no executions.')]),
     ...types.map(type => element('div', '', element('b', '', type), ...counts.filter(count => count.type === type).map(count => {
       const { className, textContent } = badge(count.state);
-      return button(`${count.count.toLocaleString()} ${textContent}`, className, () => {
-        byId('workflow-filter').reset();
-        input('type').value = type;
-        input('state').value = count.state;
-        changeFilter();
-      });
+      return button(`${count.count.toLocaleString()} ${textContent}`, className, () => showMatching({ type, state: count.state }));
     }))));
+}
+
+/** Opens this view with a filter. An attribute is one name=value, which may contain commas. */
+export function showMatching({ type = '', state: wanted = '', attribute = '' }) {
+  byId('workflow-filter').reset();
+  input('type').value = type;
+  input('state').value = wanted;
+  input('attributes').value = attribute;
+  changeFilter();
+  filter.attribute = attribute ? [attribute] : [];
+  location.hash = '#/workflows';
 }
 
 export async function workflows() {

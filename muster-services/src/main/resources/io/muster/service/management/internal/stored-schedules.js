@@ -1,0 +1,99 @@
+// The stored schedules: their list, and the details of one.
+import { PAGE, actions, badge, banner, button, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { QUEUE_FIELDS, ask, changes, inputBody } from './form.js';
+import { pageOf } from './send.js';
+import { showMatching } from './workflows.js';
+
+const INSTANT = '2026-01-31T12:00:00Z';
+let selected = null;
+
+/** Turns an ISO duration, such as PT1H30M, into one that the API reads, such as 90m. */
+function length(iso) {
+  const [hours, minutes, seconds] = ['H', 'M', 'S'].map(unit => Number(iso.match(`([\\d.]+)${unit}`)?.[1] ?? 0));
+  const millis = Math.round(((hours * 60 + minutes) * 60 + seconds) * 1000);
+  const [size, unit] = [[864e5, 'd'], [36e5, 'h'], [6e4, 'm'], [1e3, 's'], [1, 'ms']].find(([each]) => millis % each === 0);
+  return millis / size + unit;
+}
+
+const times = ({ cron, zone, period }) => cron ? `${cron} ${zone}` : 'every ' + length(period);
+
+const timeFields = (old = {}) => [
+  { name: 'cron', label: 'Cron expression', value: old.cron, hint: '0 6 * * *' },
+  { name: 'every', label: 'Or every', value: old.period && !old.cron ? length(old.period) : '', hint: '2h' },
+  { name: 'zone', label: 'Zone', value: old.zone, hint: 'UTC', cleared: 'UTC' },
+  { name: 'overlap', label: 'On overlap', value: old.overlap, options: ['SKIP', 'QUEUE', 'ALLOW'] },
+  { name: 'start', label: 'Start', value: old.start ?? '', hint: INSTANT, cleared: 'none' },
+  { name: 'end', label: 'End', value: old.end ?? '', hint: INSTANT, cleared: 'none' },
+  { name: 'catchUp', label: 'Skip if later than', value: old.catchUp && length(old.catchUp), hint: '31d', cleared: '31d' },
+];
+
+async function put() {
+  const types = await call('workflows/types').catch(error => banner('notice', error.message));
+  if (!types) return;
+  ask('Create or replace a stored schedule', 'Store', [
+    { name: 'name', label: 'Name' },
+    { name: 'type', label: 'Job or workflow', options: types.map(each => each.type) },
+    { name: 'input', label: 'Argument as JSON', json: true },
+    ...timeFields(), ...QUEUE_FIELDS,
+  ], async ({ input, ...given }) => {
+    await call('stored-schedules/put', given, 'POST', inputBody(input));
+    selected = given.name;
+  });
+}
+
+function reschedule({ name, schedule }) {
+  const fields = timeFields(schedule);
+  ask('Times of ' + name, 'Reschedule', fields,
+    values => call('stored-schedules/reschedule', { name, ...changes(fields, values) }, 'POST'));
+}
+
+function backfill(name) {
+  ask('Start the past occurrences of ' + name, 'Backfill', [
+    { name: 'from', label: 'From', hint: INSTANT },
+    { name: 'to', label: 'To', value: new Date().toISOString() },
+  ], values => call('stored-schedules/backfill', { name, ...values }, 'POST'));
+}
+
+const stateOf = status => badge(status.paused ? 'paused' : status.backfillUntil ? 'backfilling' : status.next ? 'active' : 'ended');
+const executionsOf = name => button('Executions', 'link', () => showMatching({ attribute: 'schedule=' + name }));
+
+async function details() {
+  const status = selected && await call('stored-schedules/status', { name: selected }).catch(error => {
+    if (error.status !== 404) throw error;
+    selected = null;
+  });
+  byId('stored').hidden = !status;
+  if (!status) return;
+  const { name, schedule, target, running, backfillUntil } = status;
+  // The key makes new buttons for another schedule or other times, because show() keeps equal ones.
+  const controls = actions(
+    button('Reschedule…', '', () => reschedule(status)),
+    backfillUntil ? ['Cancel backfill', 'stored-schedules/cancel-backfill', { name }] : button('Backfill…', '', () => backfill(name)),
+    ['Delete', 'stored-schedules/delete', { name }, `Delete the schedule ${name}? Its executions continue.`]);
+  controls.dataset.key = JSON.stringify([name, schedule]);
+  show('stored-title', element('span', '', name), controls);
+  show('stored-facts', ...Object.entries({
+    Starts: target, Times: times(schedule), From: time(schedule.start), Until: time(schedule.end),
+    'On overlap': schedule.overlap.toLowerCase(), 'Skips if later than': length(schedule.catchUp),
+    Last: time(status.last), Started: status.started, Skipped: status.skipped, 'Backfill until': time(backfillUntil),
+    Running: running && Object.assign(element('a', 'link', running), { href: pageOf({ type: target, key: running }) }),
+  }).map(([label, value]) => fact(label, value)));
+}
+
+export async function storedSchedules() {
+  show('stored-put', actions(button('Create…', '', put)));
+  const [page] = await Promise.all([
+    call('stored-schedules', { prefix: byId('stored-prefix').value, after: state.after.stored ?? '', limit: PAGE }), details()]);
+  show('stored-list', table(page, 'No stored schedule matches.', {
+    Name: ({ name }) => link(name, () => { selected = name; scrollTo(0, 0); }),
+    Times: status => times(status.schedule),
+    Starts: status => status.target,
+    State: stateOf,
+    Next: status => time(status.next),
+    Started: status => status.started.toLocaleString(),
+    History: status => executionsOf(status.name),
+    '': ({ name, paused }) => actions(paused ? ['Resume', 'stored-schedules/resume', { name }] : ['Pause', 'stored-schedules/pause', { name }]),
+  }), pager('stored', page[PAGE - 1]?.name));
+}
+
+byId('stored-prefix').oninput = () => { state.after.stored = ''; refresh(); };
