@@ -331,7 +331,7 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Sets the scope of context carriers, tasks, elections and topic handlers: a container's request scope.
+     * Sets the scope, such as a request context, in which carriers, tasks, elections and topic handlers run.
      *
      * @param scope runs a piece of code inside the scope, and returns its result
      */
