@@ -26,8 +26,8 @@ public final class StoredScheduleOperations {
      * @param cron a cron expression
      * @param every a fixed rate such as {@code 2h}, instead of a cron expression
      * @param zone the zone of the cron expression; UTC by default
-     * @param start the earliest time, such as {@code 2026-01-31T12:00:00Z}; or {@code none}
-     * @param end the latest time, or {@code none}
+     * @param start the earliest time, such as {@code 2026-01-31T12:00:00Z}; or {@code "none"}
+     * @param end the latest time, or {@code "none"}
      * @param overlap {@code skip}, {@code queue} or {@code allow}
      * @param catchUp the lateness beyond which an occurrence is skipped
      */

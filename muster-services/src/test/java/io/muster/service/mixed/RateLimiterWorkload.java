@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Clients that share a rate limiter. The calls that lie wholly within one period never get more than its permits. A step
- * of the leader's clock and a recovery void that promise, so the oracle starts again after each.
+ * Clients that share a rate limiter. The calls that lie wholly within one period never get more than its permits.
+ * A step of the leader's clock and a recovery void that promise, so the oracle starts again after each.
  */
 final class RateLimiterWorkload implements Workload {
     private static final Rate RATE = new Rate(5, Duration.ofSeconds(4));
@@ -83,22 +83,29 @@ final class RateLimiterWorkload implements Workload {
         int permits = random.nextInt(1, 4);
         Duration wait = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextLong(3000));
         return services -> {
-            InstantSource clock = services.node().host().clock();
-            int before = restarts;
-            compareClocks();
-            Instant called = clock.instant();
-            try {
-                services.locks().rateLimiter("partner", RATE).acquire(permits, wait);
-            } catch (TimeoutException e) {
-                tally.count("rate limiter: refused");
-                return;
-            }
-            tally.count("rate limiter: granted");
-            compareClocks();
-            if (restarts == before) {
-                check(new Grant(called, permits), clock.instant());
+            // Each request can fill a window by itself.
+            for (int taken = 0; taken <= RATE.permits(); taken++) {
+                take(services, taken == 0 ? permits : 1, wait);
             }
         };
+    }
+
+    private void take(Services services, int permits, Duration wait) throws InterruptedException {
+        InstantSource clock = services.node().host().clock();
+        int before = restarts;
+        compareClocks();
+        Instant called = clock.instant();
+        try {
+            services.locks().rateLimiter("partner", RATE).acquire(permits, wait);
+        } catch (TimeoutException e) {
+            tally.count("rate limiter: refused");
+            return;
+        }
+        tally.count("rate limiter: granted");
+        compareClocks();
+        if (restarts == before) {
+            check(new Grant(called, permits), clock.instant());
+        }
     }
 
     private void check(Grant grant, Instant now) {

@@ -145,9 +145,10 @@ final class TaskTable {
 
     private CoordinationReply applyFenced(TaskCommand.Fenced command, ApplyContext context) {
         Holder holder = locks.holder(command.name()).orElse(null);
-        if (holder == null
-                || holder.token() != command.token()
-                || deletion(command.name()).token() == command.token()) {
+        if (holder == null || holder.token() != command.token()) {
+            return new CoordinationReply.Stale();
+        }
+        if (deletion(command.name()).token() == command.token()) {
             return new CoordinationReply.Stale();
         }
         String name = command.name();

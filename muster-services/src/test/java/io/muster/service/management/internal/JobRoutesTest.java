@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,8 @@ class JobRoutesTest {
             services -> {},
             Service.WORKFLOWS);
 
+    private final Map<String, ManagementApi> apis = new HashMap<>();
+
     static final class Mailer {
         final List<String> sent = new ArrayList<>();
 
@@ -40,7 +43,7 @@ class JobRoutesTest {
 
     private String get(String node, String path) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        new ManagementApi(cluster.on(node), key -> Optional.empty())
+        apis.computeIfAbsent(node, id -> new ManagementApi(cluster.on(id), key -> Optional.empty()))
                 .handle(new ApiRequest(
                         "GET",
                         path,

@@ -66,6 +66,17 @@ class TaskTableTest {
     }
 
     @Test
+    void theHolderOfADeletedScheduleCannotBringItBack() {
+        apply(new TaskCommand.Unregister(NAME));
+
+        assertEquals(new CoordinationReply.Stale(), apply(new TaskCommand.Declare(NAME, token, "every 1s")));
+        assertEquals(List.of(), tasks.schedules());
+        release();
+        acquire();
+        assertInstanceOf(CoordinationReply.Done.class, apply(new TaskCommand.Declare(NAME, token, "every 1s")));
+    }
+
+    @Test
     void anOccurrenceThatHasEndedDoesNotStartAgain() {
         assertInstanceOf(CoordinationReply.Done.class, start(FIRST));
         end(FIRST);
