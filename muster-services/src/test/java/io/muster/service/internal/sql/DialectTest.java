@@ -1,15 +1,17 @@
 package io.muster.service.internal.sql;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.sql.Connection;
-import java.sql.DatabaseMetaData;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
+
 /** The choice of a dialect and its reading of errors. It needs no database. */
 class DialectTest {
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -29,7 +31,8 @@ class DialectTest {
     @Test
     void anotherDatabaseIsRefusedByName() throws SQLException {
         assertEquals("mysql", Dialect.of(connection("MySQL", 0)).name());
-        String message = assertThrows(SQLException.class, () -> Dialect.of(connection("Oracle", 0))).getMessage();
+        String message = assertThrows(SQLException.class, () -> Dialect.of(connection("Oracle", 0)))
+                .getMessage();
         assertTrue(message.contains("connects to Oracle"), message);
     }
 
