@@ -338,9 +338,16 @@ public final class Services implements AutoCloseable {
         this.database.use(Objects.requireNonNull(database, "database"));
     }
 
-    /** {@return the application's database and transactions; for Muster's own modules, and not part of the API} */
-    public Database database() {
-        return database;
+    /**
+     * {@return an internal object of these services} Only Muster's own modules know the types, which may change in any
+     * release.
+     *
+     * @param <T> its type
+     * @param type its class
+     * @throws ClassCastException if there is no such object
+     */
+    public <T> T unwrap(Class<T> type) {
+        return type.cast(database);
     }
 
     /**

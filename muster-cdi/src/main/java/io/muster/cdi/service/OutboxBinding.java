@@ -2,6 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.service.outbox.Outbox;
 import io.muster.service.outbox.internal.OutboxClient;
@@ -24,7 +25,7 @@ final class OutboxBinding implements ServiceBinding {
     public void prepare(Services services, BeanAccess beans) {
         if (services.runs(Service.OUTBOX)) {
             OutboxClient outbox = (OutboxClient) services.outbox();
-            if (!services.database().transactions().equals(Transactions.NONE)) {
+            if (!services.unwrap(Database.class).transactions().equals(Transactions.NONE)) {
                 Jta.keys(beans.container()).ifPresent(outbox::useTransactionKeys);
             }
         }

@@ -3,6 +3,7 @@ package io.muster.cdi.service;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.service.Services;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -39,9 +40,9 @@ final class SqlBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess beans) {
         if (hasJta()) {
-            services.database().use(JtaTransactions.find(beans.container()));
+            services.unwrap(Database.class).use(JtaTransactions.find(beans.container()));
         }
-        if (!services.database().hasTransactions() && !withoutJta.isEmpty()) {
+        if (!services.unwrap(Database.class).hasTransactions() && !withoutJta.isEmpty()) {
             throw new DeploymentRejectedException(withoutJta);
         }
         DataSources sources = new DataSources(beans.container(), services.node().host());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.service.outbox.internal.OutboxClient;
 import java.sql.Connection;
@@ -27,7 +28,7 @@ class OutboxInJtaTest extends OutboxFixture {
     @BeforeEach
     void openWithTransactions() throws SQLException {
         open();
-        services().database().use(new Transactions() {
+        services().unwrap(Database.class).use(new Transactions() {
             @Override
             public boolean active() {
                 return enlisted.get() != null;
