@@ -136,4 +136,14 @@ class OutboxInJtaTest extends OutboxFixture {
         assertEquals(List.of("start", "signal", "enqueue", "tell"), warnings);
         assertEquals(List.of("a", "b", "c"), told);
     }
+
+    @Test
+    void aPoolOutsideJtaIsRefusedAlsoWithoutAutoCommit() {
+        services().useDataSource(Intercepted.source(this::connect, sql -> {}));
+        enlisted.set(connection);
+        ServiceException refused =
+                assertThrows(ServiceException.class, () -> services().outbox().publish(topic("t"), "lost"));
+        enlisted.remove();
+        assertEquals("MUSTER-0920", refused.code());
+    }
 }

@@ -19,10 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Outbox}: it writes rows in the callers' transactions, and tells the relay about them. */
 public final class OutboxClient extends EncodingWriter implements Outbox {
+    private static final String USE_JTA =
+            "give Muster a data source that takes part in JTA, or use Outbox.on(connection)";
+
     private static final int ROWS_MAX = 100_000;
     private static final int PAGE_MAX = 1000;
 
@@ -56,6 +60,9 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
             }
         }
     }
+
+    /** The data source whose connections are known to join the caller's transaction. */
+    private volatile @Nullable DataSource sharing;
 
     OutboxClient(
             Clients clients,
@@ -94,13 +101,25 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
                     "call it in a @Transactional method, or use Outbox.on(connection)");
         }
         Batch batch = batchOf(transactions);
-        try (Connection connection = connections.source().getConnection()) {
-            batch.insert(
-                    connection,
-                    effect,
-                    "give Muster a data source that takes part in JTA, or use Outbox.on(connection)");
+        DataSource source = connections.source();
+        try (Connection connection = source.getConnection()) {
+            batch.insert(connection, effect, USE_JTA);
+            requireSharing(source, batch);
         } catch (SQLException e) {
             throw Connections.failed(e);
+        }
+    }
+
+    /** A pool outside of JTA may also turn auto-commit off, and would roll the row back when its connection closes. */
+    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
+    private void requireSharing(DataSource source, Batch batch) throws SQLException {
+        if (sharing != source) {
+            try (Connection other = source.getConnection()) {
+                if (!table.sees(other, batch.id)) {
+                    throw noTransaction("the connections of its data source do not join this one", USE_JTA);
+                }
+            }
+            sharing = source;
         }
     }
 

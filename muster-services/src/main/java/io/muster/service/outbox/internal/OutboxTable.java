@@ -6,6 +6,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,6 +83,15 @@ final class OutboxTable {
                             due)
                     .executeUpdate();
             return true;
+        }
+    }
+
+    /** Returns whether a connection sees the rows of a batch. */
+    boolean sees(Connection connection, String batch) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(
+                        "select seq from muster_outbox where cluster_name = ? and batch = ? limit 1");
+                ResultSet rows = Connections.bind(select, cluster, batch).executeQuery()) {
+            return rows.next();
         }
     }
 
