@@ -74,7 +74,7 @@ public interface JobType<A extends @Nullable Object> {
     WorkflowHandle<@Nullable Void> handle(String key);
 
     /**
-     * Cancels a job. One that waits ends at once. A running attempt continues, and no other follows.
+     * Ends a job at once. A running attempt is interrupted, and may have had its effect.
      *
      * @param key its key
      * @return false if there is no such job, or it has ended

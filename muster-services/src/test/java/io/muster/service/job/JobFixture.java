@@ -99,6 +99,7 @@ abstract class JobFixture {
 
     final Map<String, String> properties = new TreeMap<>(Map.of("muster.shards", "3"));
     final List<Start> starts = new ArrayList<>();
+    final Map<String, Partner> partners = new TreeMap<>();
     private final List<Start> running = new ArrayList<>();
     ActivityOptions attempts = ActivityOptions.DEFAULT;
     ActivityOptions partnerCalls = ActivityOptions.DEFAULT;
@@ -118,6 +119,7 @@ abstract class JobFixture {
         services.jobs().register(worker, "sweep", JobOptions.DEFAULT.withAttempts(attempts));
         WorkflowRegistry registry = services.workflowRegistry();
         Partner partner = registry.activities(Partner.class, worker, method -> partnerCalls);
+        partners.put(services.node().id(), partner);
         registry.register(
                 FanOut.class, WorkflowOptions.named("fan-out").withQueue(workflowQueue), () -> new FanOut(partner));
         registry.register(Parent.class, WorkflowOptions.named("parent").withQueue(workflowQueue), Parent::new);

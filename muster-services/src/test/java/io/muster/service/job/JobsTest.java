@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandRejectedException;
 import io.muster.ServiceException;
 import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.Backoff;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -138,5 +140,26 @@ class JobsTest extends JobFixture {
         restartAll();
         assertEquals(List.of("new", "mail"), started());
         assertEquals(List.of(), services().jobs().missing());
+    }
+
+    @Test
+    void aCancelledJobFreesItsKeyAtOnceWhateverItWasDoing() {
+        properties.putAll(Map.of("muster.workflow.max-activities", "1", "muster.shards", "1"));
+        attempts = ActivityOptions.DEFAULT.withRetries(1).withBackoff(Backoff.CONSTANT, Duration.ofMinutes(1));
+        open();
+        List<Work> items = List.of(new Work("in back-off", 0, 1), Work.of("running", 60_000), Work.of("not begun", 0));
+        for (Work item : items) {
+            job().enqueue(item.name(), item, StartOptions.DEFAULT);
+            pass(0.5);
+        }
+        for (Work item : items.reversed()) {
+            assertTrue(job().cancel(item.name()));
+            assertTrue(job().enqueue(item.name(), item, StartOptions.DEFAULT.withDelay(Duration.ofHours(1)))
+                    .created());
+        }
+        job().enqueue(MAIL);
+        pass(2);
+        assertEquals(List.of("in back-off", "running", "mail"), started());
+        items.forEach(item -> assertEquals(WorkflowState.WAITING, stateOf(item.name())));
     }
 }

@@ -243,4 +243,40 @@ class QueuedJobsTest extends JobFixture {
         pass(2);
         assertEquals(2, mostAtOnce());
     }
+
+    @Test
+    void jobsWithoutCodeUseNoPermitsAndKeepTheirOrder() {
+        openWith("rate", "1/2s");
+        queues().pause("q");
+        enqueue(items("j", 5, 0), StartOptions.DEFAULT);
+        jobName = "renamed";
+        restartAll();
+        job().enqueue(Work.of("new", 0));
+        queues().resume("q");
+        pass(1);
+        queues().pause("q");
+        jobName = "";
+        restartAll();
+        assertEquals(List.of("new"), started());
+        queues().resume("q");
+        awaitStarts(6);
+        assertEquals(List.of("new", "j0", "j1", "j2", "j3", "j4"), started());
+    }
+
+    @Test
+    void aLowPriorityDoesNotDrawABacklogIntoTheHome() {
+        properties.put("muster.shards", "1");
+        openWith("concurrency", "1");
+        queues().pause("q");
+        enqueue(items("low", 1, 0), StartOptions.DEFAULT);
+        pass(0.2);
+        long before = services().sharding().status().getFirst().bytes();
+        enqueue(items("same", 400, 0), StartOptions.DEFAULT.withQueueKey("other"));
+        pass(0.2);
+        long same = services().sharding().status().getFirst().bytes() - before;
+        enqueue(items("high", 400, 0), StartOptions.DEFAULT.withPriority(1));
+        pass(0.2);
+        long high = services().sharding().status().getFirst().bytes() - before - same;
+        assertTrue(high < same + 10_000, same + " bytes at equal priority, and " + high + " at a higher one");
+    }
 }

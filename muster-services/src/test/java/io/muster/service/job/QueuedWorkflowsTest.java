@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
@@ -117,5 +120,67 @@ class QueuedWorkflowsTest extends JobFixture {
         services().workflows().handle(Parent.class, "a").terminate("stop");
         pass(6);
         assertEquals(1, slotsInUse());
+    }
+
+    /** Is parked while its child runs, and passes a large argument if it has no items. */
+    record Careless(Partner partner) implements WorkflowCode<List<Work>, Integer> {
+        @Override
+        public Integer run(List<Work> items, WorkflowContext wf) throws Exception {
+            if (items.isEmpty()) {
+                partner.call(Work.of("x".repeat(2000), 0));
+                return 0;
+            }
+            wf.child(FanOut.class, items);
+            throw new IllegalStateException("a planned bug");
+        }
+    }
+
+    private WorkflowHandle<Integer> startCareless(List<Work> items) {
+        for (String id : cluster.sim().ids()) {
+            Partner partner = partners.get(id);
+            cluster.on(id)
+                    .workflowRegistry()
+                    .register(
+                            Careless.class,
+                            WorkflowOptions.named("careless").withQueue(workflowQueue),
+                            () -> new Careless(partner));
+        }
+        return services().workflows().start(Careless.class, "k", items);
+    }
+
+    @Test
+    void aParkedParentKeepsItsSlotUntilItsChildHasEnded() {
+        queue("concurrency", "1");
+        workflowQueue = "q";
+        open();
+        startCareless(items("child", 1, 3000));
+        awaitStarts(1);
+        start("other", items("other", 1, 0));
+        awaitStarts(2);
+        assertEquals(1, mostAtOnce());
+    }
+
+    @Test
+    void aRestartedChildNeedsASlotOfItsOwn() {
+        queue("concurrency", "1");
+        workflowQueue = "q";
+        open();
+        services().workflows().start(Parent.class, "p", List.of(new Work("a", 0, 1)));
+        pass(2);
+        services().queues().pause("q");
+        var child =
+                services().workflows().handle(FanOut.class, starts.getFirst().key());
+        child.restart();
+        pass(2);
+        assertEquals("a slot of queue 'q'", child.describe().waitingFor());
+    }
+
+    @Test
+    void anArgumentThatDoesNotFitACommandCanWaitToo() throws Exception {
+        properties.put("muster.limits.command-size", "1024");
+        queue("concurrency", "1");
+        partnerCalls = ActivityOptions.DEFAULT.withQueue("q");
+        open();
+        assertEquals(0, startCareless(List.of()).join(Duration.ofSeconds(5)));
     }
 }

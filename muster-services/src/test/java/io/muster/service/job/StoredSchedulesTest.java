@@ -206,4 +206,30 @@ class StoredSchedulesTest extends JobFixture {
                         .map(StoredScheduleStatus::name)
                         .toList());
     }
+
+    @Test
+    void aScheduleFollowsTheQueueThatItsJobDeclaresLater() {
+        queue("concurrency", "1");
+        open();
+        List.of("a", "b", "c").forEach(name -> put(name, StoredSchedule.every(Duration.ofSeconds(10)), 1000));
+        attempts = ActivityOptions.DEFAULT.withQueue("q");
+        restartAll();
+        awaitStarts(3);
+        assertEquals(1, mostAtOnce());
+    }
+
+    @Test
+    void afterAWaitForRoomOnlyTheLatestOccurrenceStarts() {
+        queue("capacity", "1");
+        attempts = ActivityOptions.DEFAULT.withQueue("q");
+        open();
+        services().queues().pause("q");
+        job().enqueue(Work.of("filler", 0));
+        put("s", StoredSchedule.every(Duration.ofSeconds(10)), 500);
+        pass(32.5);
+        Instant resumed = now();
+        services().queues().resume("q");
+        pass(5);
+        assertEquals(List.of(-3L), times("s", resumed));
+    }
 }

@@ -42,7 +42,7 @@ final class QueueWorkload implements Workload {
 
     record Call(String id, String tenant, long millis, boolean flaky) {}
 
-    /** An attempt. Its slot is valid for as long as its node still leads the shards that it led at the start. */
+    /** An attempt. Its slot is valid until it is cancelled, or its node loses a shard that it led at the start. */
     private record Holder(Call call, Services services, Map<String, Long> terms) {}
 
     final class Partner {
@@ -75,6 +75,7 @@ final class QueueWorkload implements Workload {
     private final Map<String, Boolean> accepted = new TreeMap<>();
 
     private final Map<String, Set<String>> stepKeys = new TreeMap<>();
+    private final Set<String> cancelled = new TreeSet<>();
     private final Set<String> attempts = new TreeSet<>();
     private final List<Holder> holders = new ArrayList<>();
     private final List<Duration> starts = new ArrayList<>();
@@ -124,7 +125,8 @@ final class QueueWorkload implements Workload {
 
     private boolean valid(Holder holder) {
         String node = holder.services().node().id();
-        return cluster.sim().isRunning(node)
+        return !cancelled.contains(holder.call().id())
+                && cluster.sim().isRunning(node)
                 && cluster.on(node).equals(holder.services())
                 && terms(holder.services())
                         .entrySet()
@@ -174,6 +176,7 @@ final class QueueWorkload implements Workload {
                 enqueued.set(true);
             }
             if (cancels) {
+                cancelled.add(first.id());
                 job.cancel(first.id());
             }
         };

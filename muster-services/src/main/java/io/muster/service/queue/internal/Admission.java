@@ -5,8 +5,9 @@ package io.muster.service.queue.internal;
  *
  * @param claim its queue, and the key and priority that its activities and children inherit
  * @param scope what holds the slot
+ * @param order the position of its start in the queue, or 0
  */
-public record Admission(Claim claim, Scope scope) {
+public record Admission(Claim claim, Scope scope, long order) {
     /** What holds the slot. */
     public enum Scope {
         /** The execution, from its beginning to its end, except while it is parked. */

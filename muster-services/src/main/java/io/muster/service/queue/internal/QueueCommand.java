@@ -32,7 +32,7 @@ public sealed interface QueueCommand {
 
     /** Removes a ticket, whether it waits or has a slot. */
     @Added(level = 2)
-    record Release(TicketId id) implements QueueCommand {}
+    record Release(TicketId id, boolean neverBegun) implements QueueCommand {}
 
     /** The reply to a command. */
     enum Reply {

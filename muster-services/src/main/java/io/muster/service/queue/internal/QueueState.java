@@ -155,7 +155,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         switch (command) {
             case QueueCommand.Offer offer -> offer(offer, context);
             case QueueCommand.Begun begun -> begun(begun.id(), context);
-            case QueueCommand.Release release -> release(release.id(), context);
+            case QueueCommand.Release release -> release(release.id(), release.neverBegun(), context);
             case QueueCommand.Configure configure -> {
                 Settings old = settingsOrNone(configure.queue());
                 return change(
@@ -252,9 +252,11 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         return Math.ceilDiv(context.entry().time().toEpochMilli() + 1 + period, step) * step;
     }
 
-    private void release(TicketId id, PartContext<QueueCommand> context) {
-        // The holder may have begun without a report.
-        begun(id, context);
+    private void release(TicketId id, boolean neverBegun, PartContext<QueueCommand> context) {
+        if (!neverBegun) {
+            // The holder may have begun without a report.
+            begun(id, context);
+        }
         Ticket ticket = tickets.remove(id);
         if (ticket == null) {
             return;

@@ -90,7 +90,18 @@ public final class TicketTable {
         }
     }
 
-    private record Waiting(TreeSet<Place> backlog, TreeSet<Place> offered) {}
+    private record Waiting(TreeSet<Place> backlog, TreeSet<Place> offered) {
+        /** Returns whether fewer than {@link #WINDOW} offered tickets are better than a place. */
+        boolean admits(Place place) {
+            return offered.size() < WINDOW
+                    || offered.stream()
+                                    .skip(WINDOW - 1)
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .compareTo(place)
+                            > 0;
+        }
+    }
 
     private static final class Tally {
         final TreeMap<Long, Integer> waitingSince = new TreeMap<>();
@@ -157,9 +168,7 @@ public final class TicketTable {
         TicketId id = new TicketId(context.shard().number(), serial, step, numbers.next());
         Ticket ticket = new Ticket(id, claim, order, context.entry().time().toEpochMilli(), Phase.BACKLOG, 0);
         Waiting lane = lanes.get(claim.lane());
-        if (lane == null
-                || lane.offered().size() < WINDOW
-                || ticket.place().compareTo(lane.offered().last()) < 0) {
+        if (lane == null || lane.admits(ticket.place())) {
             offer(ticket, context);
         } else {
             tickets.put(Step.of(id), ticket);
@@ -183,7 +192,9 @@ public final class TicketTable {
 
     private void refill(Claim claim, PartContext<?> context) {
         Waiting lane = lanes.get(claim.lane());
-        if (lane != null && !lane.backlog().isEmpty() && lane.offered().size() < WINDOW) {
+        if (lane != null
+                && !lane.backlog().isEmpty()
+                && lane.admits(lane.backlog().first())) {
             offer(tickets.require(Step.of(lane.backlog().first().id())), context);
         }
     }
@@ -193,7 +204,7 @@ public final class TicketTable {
         Ticket ticket = tickets.find(Step.of(grant.id()));
         if (ticket == null || !ticket.id().equals(grant.id())) {
             // The release is on its way, unless a recovery has lost it or the ticket.
-            context.send(QueueState.PART, home, new QueueCommand.Release(grant.id()));
+            context.send(QueueState.PART, home, new QueueCommand.Release(grant.id(), false));
             return false;
         }
         if (ticket.granted()) {
@@ -215,9 +226,19 @@ public final class TicketTable {
 
     /** Removes the ticket of a step, if it has one. */
     public void release(long serial, int step, PartContext<?> context) {
+        release(serial, step, false, context);
+    }
+
+    /** Like {@link #release}, for work that the present leader has not begun. Its permit returns at once. */
+    public void releaseUnused(long serial, int step, PartContext<?> context) {
+        release(serial, step, true, context);
+    }
+
+    private void release(long serial, int step, boolean unused, PartContext<?> context) {
         Ticket ticket = steps.isEmpty() ? null : tickets.remove(new Step(serial, step));
         if (ticket != null && ticket.phase() != Phase.BACKLOG) {
-            tellHome(ticket, new QueueCommand.Release(ticket.id()), context);
+            boolean neverBegun = !ticket.granted() || (unused && ticket.token() == context.token());
+            tellHome(ticket, new QueueCommand.Release(ticket.id(), neverBegun), context);
             refill(ticket.claim(), context);
         }
     }

@@ -83,4 +83,19 @@ public record StoredStart(
                 launch.context(),
                 launch.order());
     }
+
+    /** Returns a copy with another version, retention, queue and position. */
+    public StoredStart revised(int nextVersion, long nextRetention, String queue, long nextOrder) {
+        Options next = new Options(
+                options.delay(),
+                options.startAt(),
+                options.timeLimit(),
+                options.deadline(),
+                options.attributes(),
+                options.ifClosed(),
+                queue,
+                options.queueKey(),
+                options.priority());
+        return new StoredStart(type, nextVersion, nextRetention, job, input, next, context, nextOrder);
+    }
 }

@@ -1,5 +1,6 @@
 package io.muster.service.job.internal.schedule;
 
+import io.muster.service.workflow.internal.StoredStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cursor the new cursor
  * @param next the first occurrence after it
  * @param backfill what is left of the backfill, or null
- * @param code the version and the retention that the leader's code declares, or null if it lacks the code
+ * @param code what the leader's code declares, or null if it lacks the code
  */
 record Plan(
         String name,
@@ -26,5 +27,12 @@ record Plan(
         long next,
         Progress.@Nullable Backfill backfill,
         @Nullable Code code) {
-    record Code(int version, long retention) {}
+    record Code(int version, long retention, String queue) {
+        /** Returns a start as this code declares it. A queue that the schedule has chosen stays. */
+        StoredStart applyTo(ScheduleState.Definition definition) {
+            StoredStart target = definition.target();
+            return target.revised(
+                    version, retention, definition.ownQueue() ? target.options().queue() : queue, 0);
+        }
+    }
 }

@@ -36,7 +36,7 @@ record Progress(
         return overlap == Overlap.ALLOW || running == null;
     }
 
-    /** Returns whether an occurrence that is due is started or skipped now. None is skipped for a backfill. */
+    /** Returns whether an occurrence that is due is started or skipped now. It waits for a backfilled run. */
     boolean decides(Overlap overlap) {
         return !paused && (free(overlap) || (overlap == Overlap.SKIP && running != null && !running.backfilled()));
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ScheduleCommand {
     /** Creates or updates a schedule. Without a target, it only updates the times. */
     @Added(level = 2)
-    record Put(String name, Times times, @Nullable StoredStart target) implements ScheduleCommand {}
+    record Put(String name, Times times, @Nullable StoredStart target, boolean ownQueue) implements ScheduleCommand {}
 
     /** Removes a schedule. */
     @Added(level = 2)

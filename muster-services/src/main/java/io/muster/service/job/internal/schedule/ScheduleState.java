@@ -42,8 +42,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         void start(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule);
     }
 
-    /** What a schedule starts, and when. A fixed rate has an occurrence at {@code anchor}. */
-    record Definition(Times times, StoredStart target, long anchor) {}
+    /**
+     * What a schedule starts, and when. A fixed rate has an occurrence at {@code anchor}. Without {@code ownQueue}, the
+     * queue is the one that the code declares.
+     */
+    record Definition(Times times, StoredStart target, boolean ownQueue, long anchor) {}
 
     /** A schedule without its argument. */
     record Row(String name, Times times, long anchor, String target, Progress progress) {}
@@ -170,7 +173,8 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         long anchor = old != null && sameRhythm
                 ? old.anchor()
                 : put.times().start() != 0 ? put.times().start() : now;
-        definitions.put(put.name(), new Definition(put.times(), target, anchor));
+        boolean ownQueue = (put.target() == null && old != null) ? old.ownQueue() : put.ownQueue();
+        definitions.put(put.name(), new Definition(put.times(), target, ownQueue, anchor));
         if (old == null) {
             store(put.name(), new Progress(0, now, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);
             return ScheduleCommand.Reply.CREATED;
@@ -208,11 +212,18 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             return;
         }
         Definition definition = definitions.require(plan.name());
+        StoredStart target =
+                plan.code() == null ? definition.target() : plan.code().applyTo(definition);
+        if (!target.equals(definition.target())) {
+            definitions.put(
+                    plan.name(),
+                    new Definition(definition.times(), target, definition.ownQueue(), definition.anchor()));
+        }
         boolean waits = definition.times().overlap() != Overlap.ALLOW;
         Progress.Running running = row.running();
         long last = row.counts().last();
         for (long time : plan.starts()) {
-            start(plan.name(), time, plan.code(), waits, context);
+            start(plan.name(), time, waits, context);
             running = waits ? new Progress.Running(definition.target().type(), time, plan.backfilled()) : running;
             last = time;
         }
@@ -224,17 +235,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 context);
     }
 
-    private void start(String name, long time, Plan.@Nullable Code code, boolean waits, PartContext<?> context) {
+    private void start(String name, long time, boolean waits, PartContext<?> context) {
         StoredStart target = definitions.require(name).target();
-        StoredStart start = new StoredStart(
-                target.type(),
-                code == null ? target.version() : code.version(),
-                code == null ? target.retention() : code.retention(),
-                target.job(),
-                target.input(),
-                target.options(),
-                target.context(),
-                context.entry().time().toEpochMilli() * 1000);
+        long order = context.entry().time().toEpochMilli() * 1000;
+        StoredStart start = target.revised(
+                target.version(), target.retention(), target.options().queue(), order);
         starter.start(
                 context, start, key(name, time), new ScheduleRef(context.shard().number(), name, waits));
     }
@@ -254,7 +259,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             Progress.Running running = row.running();
             if (running != null
                     && running.type().equals(definitions.require(name).target().type())) {
-                start(name, running.time(), null, true, context);
+                start(name, running.time(), true, context);
             } else if (running != null) {
                 store(name, row.withRunning(null), context);
             }

@@ -15,6 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /** Plans the schedules of one shard that are due, while this node leads it. It has a thread only meanwhile. */
@@ -25,13 +28,19 @@ final class ScheduleWorker implements PartWorker {
     private static final long STARTED_BYTES_MAX = 1 << 20;
 
     /** More than a plan needs besides its name and its starts. */
-    private static final int PLAN_BYTES = 220;
+    private static final int PLAN_BYTES = 270;
 
     private final ShardLeader<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> leader;
     private final WorkflowCatalog catalog;
     private final BiConsumer<StoredStart, String> checkRoom;
     private final Stalls stalls;
     private final String subject;
+
+    /** The schedules that have been due for an unknown time: those that were refused, or that this leader has found. */
+    private final Set<String> late = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, MusterException> refusedQueues = new ConcurrentHashMap<>();
+    private volatile boolean firstPass = true;
     private boolean running;
     private boolean again;
 
@@ -91,6 +100,14 @@ final class ScheduleWorker implements PartWorker {
     private void planAll() throws InterruptedException {
         List<String> refusals = new ArrayList<>();
         String after = "";
+        refusedQueues.clear();
+        List<String> waiting =
+                firstPass || !late.isEmpty() ? leader.read(state -> state.due("", Integer.MAX_VALUE)) : List.of();
+        if (firstPass) {
+            late.addAll(waiting);
+        }
+        late.retainAll(Set.copyOf(waiting));
+        firstPass = false;
         while (leader.accepting()) {
             String from = after;
             List<Due> batch = leader.read(state -> state.due(from, BATCH_MAX).stream()
@@ -127,6 +144,7 @@ final class ScheduleWorker implements PartWorker {
                         * due.definition().target().input().size();
             } catch (MusterException | DateTimeException | IllegalArgumentException e) {
                 // The schedule stays due, so its occurrence is late and not lost.
+                late.add(due.name());
                 refusals.add("'" + due.name() + "' cannot start: " + e.getMessage());
             }
         }
@@ -148,17 +166,31 @@ final class ScheduleWorker implements PartWorker {
     }
 
     private Plan plan(Due due) {
-        StoredStart target = due.definition().target();
-        WorkflowType type = catalog.workflow(target.type());
+        WorkflowType type = catalog.workflow(due.definition().target().type());
+        Plan.Code code = type == null
+                ? null
+                : new Plan.Code(
+                        type.options().version(),
+                        type.options().retention().toMillis(),
+                        type.options().queue());
+        StoredStart target = code == null ? due.definition().target() : code.applyTo(due.definition());
         Planner planner = new Planner(due.definition(), due.progress());
-        Plan plan = planner.plan(
-                due.name(),
-                type == null
-                        ? null
-                        : new Plan.Code(
-                                type.options().version(),
-                                type.options().retention().toMillis()));
-        plan.starts().forEach(time -> checkRoom.accept(target, ScheduleState.key(due.name(), time)));
+        Plan plan = planner.plan(due.name(), code);
+        plan.starts().forEach(time -> checkRoom(target, ScheduleState.key(due.name(), time)));
+        if (late.remove(due.name())) {
+            // Its time is that of the first refusal. Apply sets the present one, and asks again.
+            Progress same = due.progress();
+            return new Plan(
+                    due.name(),
+                    same.revision(),
+                    List.of(),
+                    false,
+                    0,
+                    same.cursor(),
+                    same.next(),
+                    same.backfill(),
+                    code);
+        }
         if (planner.firstMissed() != 0) {
             Driver.LOG.log(
                     Level.WARNING,
@@ -168,5 +200,22 @@ final class ScheduleWorker implements PartWorker {
                             + ": backfill them if they are needed");
         }
         return plan;
+    }
+
+    /** A check of a queue reads all shards, so the many schedules of a full one share a refusal. */
+    private void checkRoom(StoredStart target, String key) {
+        String queue = target.options().queue();
+        MusterException known = refusedQueues.get(queue);
+        if (known != null) {
+            throw known;
+        }
+        try {
+            checkRoom.accept(target, key);
+        } catch (MusterException e) {
+            if (e.getMessage().contains("queue '" + queue + "'")) {
+                refusedQueues.put(queue, e);
+            }
+            throw e;
+        }
     }
 }

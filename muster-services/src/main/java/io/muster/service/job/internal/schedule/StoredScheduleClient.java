@@ -153,7 +153,14 @@ public final class StoredScheduleClient implements StoredSchedules {
         if (client.read(shard, Consistency.LOCAL, FIND, name) == null) {
             client.checkRoom(shard, ScheduleState.weight(name, target));
         }
-        return call(name, new ScheduleCommand.Put(name, Times.of(schedule), target)) == ScheduleCommand.Reply.CREATED;
+        return call(
+                        name,
+                        new ScheduleCommand.Put(
+                                name,
+                                Times.of(schedule),
+                                target,
+                                !options.queue().isEmpty()))
+                == ScheduleCommand.Reply.CREATED;
     }
 
     private ScheduleCommand.Reply call(String name, ScheduleCommand command) {
@@ -175,7 +182,7 @@ public final class StoredScheduleClient implements StoredSchedules {
 
     @Override
     public void reschedule(String name, StoredSchedule schedule) {
-        call(name, new ScheduleCommand.Put(name, Times.of(schedule), null));
+        call(name, new ScheduleCommand.Put(name, Times.of(schedule), null, false));
     }
 
     @Override

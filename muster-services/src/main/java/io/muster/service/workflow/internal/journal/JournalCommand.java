@@ -43,7 +43,6 @@ sealed interface JournalCommand {
      * @param ifClosed what happens to a closed execution with its key
      * @param signal its first signal, or null
      * @param notBefore the time at which its code begins, or 0
-     * @param order its position in its queue, or 0
      */
     record Launch(
             Extras.Given given,
@@ -51,13 +50,12 @@ sealed interface JournalCommand {
             long timeLimit,
             StartOptions.IfClosed ifClosed,
             JournalTables.@Nullable Signal signal,
-            @Added(level = 2) long notBefore,
-            @Added(level = 2) long order) {
+            @Added(level = 2) long notBefore) {
         private static final Launch PLAIN = of(Extras.Given.NONE);
 
         /** Returns the options of a start that only passes something on to its execution. */
         static Launch of(Extras.Given given) {
-            return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0, 0);
+            return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0);
         }
 
         /**
@@ -66,11 +64,7 @@ sealed interface JournalCommand {
          * @param home the number of the home shard of its queue
          */
         static @Nullable Launch of(
-                StoredStart start,
-                int home,
-                WorkflowEngine.@Nullable Message signal,
-                @Nullable ScheduleRef schedule,
-                long order) {
+                StoredStart start, int home, WorkflowEngine.@Nullable Message signal, @Nullable ScheduleRef schedule) {
             StoredStart.Options options = start.options();
             boolean queued = !options.queue().isEmpty();
             Claim claim = new Claim(options.queue(), queued ? home : 0, options.queueKey(), options.priority());
@@ -83,14 +77,13 @@ sealed interface JournalCommand {
                             start.context(),
                             options.deadline(),
                             signal == null ? "" : signal.idempotencyKey(),
-                            needed ? new Admission(claim, scope) : null,
+                            needed ? new Admission(claim, scope, queued ? start.order() : 0) : null,
                             schedule),
                     options.delay(),
                     options.timeLimit(),
                     options.ifClosed(),
                     signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()),
-                    options.startAt(),
-                    queued ? order : 0);
+                    options.startAt());
             return launch.equals(PLAIN) ? null : launch;
         }
     }
@@ -238,7 +231,12 @@ sealed interface JournalCommand {
 
     /** Lets the next attempt at an activity wait for a slot of a queue. */
     @Added(level = 2)
-    record Enqueue(int slot, String name, String queue, RecordedArguments arguments) implements Progress {}
+    record Enqueue(int slot, String name, String queue, RecordedArguments arguments) implements Progress {
+        @Override
+        public Progress withoutDetails() {
+            return new Enqueue(slot, name, queue, arguments.withoutValue());
+        }
+    }
 
     /** Gives up the slots of activities that this leader cannot run. */
     @Added(level = 2)

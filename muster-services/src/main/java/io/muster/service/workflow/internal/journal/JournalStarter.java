@@ -157,7 +157,7 @@ final class JournalStarter {
     private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
         String queue = start.options().queue();
         return JournalCommand.Launch.of(
-                start, queue.isEmpty() ? 0 : queues.home(queue).number(), signal, null, start.order());
+                start, queue.isEmpty() ? 0 : queues.home(queue).number(), signal, null);
     }
 
     private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -219,8 +220,9 @@ final class JournalTables {
         return inState(state).size();
     }
 
-    List<Long> running() {
+    List<Long> running(BiPredicate<RunKey, Execution> wanted) {
         return inState(WorkflowState.RUNNING).stream()
+                .filter(key -> wanted.test(key, executions.require(key)))
                 .map(key -> executions.require(key).serial())
                 .toList();
     }

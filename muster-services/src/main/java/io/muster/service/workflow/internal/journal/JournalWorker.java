@@ -93,7 +93,8 @@ final class JournalWorker implements PartWorker {
                         leader.read(state -> state.tables().allowance.value())))
                 .ifPresent(
                         bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
-        leader.read(state -> state.tables().running()).forEach(this::offer);
+        leader.read(state -> state.tables().running((key, run) -> !awaitsCode(key, run)))
+                .forEach(this::offer);
         AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
             // The rows in question are days old, so one view of the open runs serves the whole sweep.
@@ -102,6 +103,13 @@ final class JournalWorker implements PartWorker {
             String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
             return runs == null || runs.contains(run) || !leader.active();
         });
+    }
+
+    /** Returns whether this leader has already recorded that it lacks the code of a run, and still does. */
+    private boolean awaitsCode(RunKey key, Execution run) {
+        return run.token() == leader.token()
+                && !run.stall().isEmpty()
+                && engine.catalog().workflow(key.type()) == null;
     }
 
     /** Tells the shard which fields no node may show, before it stores a value that has one. */

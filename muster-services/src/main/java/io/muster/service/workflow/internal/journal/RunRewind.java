@@ -184,7 +184,12 @@ final class RunRewind extends RunEdit {
         // The key of a signal belongs to the run that has received it.
         extras = Extras.of(
                 new Extras.Given(
-                        given.attributes(), given.context(), given.deadline(), "", given.admission(), given.schedule()),
+                        given.attributes(),
+                        given.context(),
+                        given.deadline(),
+                        "",
+                        tickets().forRestart(),
+                        given.schedule()),
                 extras.round());
         status = "";
         begin(Collections.emptySortedMap());

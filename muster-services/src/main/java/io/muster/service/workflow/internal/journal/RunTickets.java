@@ -6,6 +6,7 @@ import io.muster.service.queue.internal.Claim;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the queue tickets of one execution in step with its row, during apply. */
@@ -27,6 +28,13 @@ record RunTickets(RunEdit run) {
 
     void release(int step) {
         table().release(run.origin.serial(), step, run.context);
+    }
+
+    /** Returns the position of the execution's start in its queue: when it was enqueued, or when its delay ended. */
+    long orderOfStart() {
+        Admission admission = admission();
+        boolean delayed = run.origin.begun() > run.origin.started();
+        return admission == null || admission.order() == 0 || delayed ? run.origin.begun() * 1000 : admission.order();
     }
 
     /** Lets an execution whose delay has ended wait for its first slot, before any of its code runs. */
@@ -63,9 +71,9 @@ record RunTickets(RunEdit run) {
     Admission forChild(@Nullable String queue) {
         Admission own = admission();
         if (queue != null && (own == null || !own.covers(queue))) {
-            return new Admission(claim(queue), Admission.Scope.EXECUTION);
+            return new Admission(claim(queue), Admission.Scope.EXECUTION, 0);
         }
-        return own == null ? null : new Admission(own.claim(), Admission.Scope.INHERITED);
+        return own == null ? null : new Admission(own.claim(), Admission.Scope.INHERITED, 0);
     }
 
     /** Lets an attempt wait. One whose rated slot an earlier leader has used keeps its place in the queue. */
@@ -79,14 +87,12 @@ record RunTickets(RunEdit run) {
             return;
         }
         TicketTable.Ticket used = find(slot);
+        // A job that a leader without its code has taken out of the queue returns to its place.
+        boolean firstOfJob = run.extras.given().isJob() && row.attempts() == 0 && run.extras.round() == 0;
+        long order = used != null ? used.order() : firstOfJob ? orderOfStart() : run.now * 1000;
         release(slot);
         run.move(slot, doubted(row, used), Slot.Phase.BACKOFF, Bytes.EMPTY, row.fault());
-        table().request(
-                        run.origin.serial(),
-                        slot,
-                        claim(step.queue()),
-                        used == null ? run.now * 1000 : used.order(),
-                        run.context);
+        table().request(run.origin.serial(), slot, claim(step.queue()), order, run.context);
     }
 
     private Slot doubted(Slot row, TicketTable.@Nullable Ticket ticket) {
@@ -110,13 +116,31 @@ record RunTickets(RunEdit run) {
             int slot = ticket.id().step();
             Slot row = run.slot(slot);
             if (slot != EXECUTION) {
-                release(slot);
+                table().releaseUnused(run.origin.serial(), slot, run.context);
             }
             if (row != null && !row.done()) {
                 run.move(slot, doubted(row, ticket), Slot.Phase.DUE, Bytes.EMPTY, row.fault());
                 run.await = run.await != null && run.await.slot() == slot ? null : run.await;
             }
         }
+    }
+
+    /** A child may run under the slot of its parent. */
+    private boolean hasOpenChild() {
+        return find(EXECUTION) != null
+                && IntStream.range(0, run.length)
+                        .mapToObj(run::slot)
+                        .anyMatch(row -> row != null && row.kind() == HistoryEntry.Kind.CHILD && !row.done());
+    }
+
+    /** Returns the admission of a restarted execution. A child that has left its parent needs a slot of its own. */
+    @Nullable
+    Admission forRestart() {
+        Admission own = admission();
+        boolean orphan = own != null && own.scope() == Admission.Scope.INHERITED && run.origin.parent() == null;
+        return own != null && orphan && !own.claim().queue().isEmpty()
+                ? new Admission(own.claim(), Admission.Scope.EXECUTION, 0)
+                : own;
     }
 
     /** Releases the slots of a run that has stopped, and holds back one that must have a slot to go on. */
@@ -128,7 +152,9 @@ record RunTickets(RunEdit run) {
         Admission admission = admission();
         if (run.state == WorkflowState.PARKED) {
             releaseSteps();
-            release(EXECUTION);
+            if (!hasOpenChild()) {
+                release(EXECUTION);
+            }
         } else if (run.state == WorkflowState.RUNNING
                 && admission != null
                 && admission.scope() == Admission.Scope.EXECUTION) {

@@ -119,7 +119,7 @@ final class Transition extends RunEnding {
             tables.timers.set(at(JournalTables.DELAY), Instant.ofEpochMilli(origin.begun()));
         } else {
             wake = true;
-            tickets().awaitFirstSlot(launch.order() == 0 ? now * 1000 : launch.order());
+            tickets().awaitFirstSlot(tickets().orderOfStart());
         }
     }
 
@@ -313,7 +313,14 @@ final class Transition extends RunEnding {
     }
 
     void cancel() {
-        if (tables.timers.due(at(JournalTables.DELAY)).isPresent() || tickets().awaitsFirstSlot()) {
+        if (extras.given().isJob()) {
+            // A job has nothing to compensate, and its key must be free when the caller enqueues it again.
+            cancel = Execution.Cancel.DELIVERED;
+            settle();
+            wake = state == WorkflowState.RUNNING;
+            close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled");
+        } else if (tables.timers.due(at(JournalTables.DELAY)).isPresent()
+                || tickets().awaitsFirstSlot()) {
             cancel = Execution.Cancel.DELIVERED;
             close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
         } else if (atLevel2() && state == WorkflowState.PARKED && !compensating && retry < 0) {
@@ -364,7 +371,7 @@ final class Transition extends RunEnding {
     void fire(int slot) {
         if (slot == JournalTables.DELAY) {
             proceed();
-            tickets().awaitFirstSlot(origin.begun() * 1000);
+            tickets().awaitFirstSlot(tickets().orderOfStart());
         } else if (slot == JournalTables.DEADLINE) {
             cancel();
         }

@@ -63,7 +63,7 @@ public final class WorkflowModule implements ServiceModule {
 
     private static void startOccurrence(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule) {
         int home = context.locate(Claim.HOME_TYPE, start.options().queue()).number();
-        JournalCommand.Launch launch = JournalCommand.Launch.of(start, home, null, schedule, start.order());
+        JournalCommand.Launch launch = JournalCommand.Launch.of(start, home, null, schedule);
         context.send(
                 JournalState.PART,
                 context.locate(start.type(), key),
