@@ -26,7 +26,7 @@ final class ContainerLookup {
                 if (type.isInstance(bound)) {
                     return Optional.of(type.cast(bound));
                 }
-            } catch (NamingException | IllegalStateException e) {
+            } catch (NamingException | RuntimeException e) {
                 System.getLogger("io.muster.cdi").log(Level.DEBUG, "JNDI has no {0}: {1}", name, e);
             }
         }

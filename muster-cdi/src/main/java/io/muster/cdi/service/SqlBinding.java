@@ -5,6 +5,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.service.Services;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,9 @@ final class SqlBinding implements ServiceBinding {
 
     @Override
     public void prepare(Services services, BeanAccess beans) {
-        if (hasJta()) {
-            services.unwrap(Database.class).use(JtaTransactions.find(beans.container()));
-        }
-        if (!services.unwrap(Database.class).hasTransactions() && !withoutJta.isEmpty()) {
+        Database database = services.unwrap(Database.class);
+        database.use(transactions(beans));
+        if (!database.hasTransactions() && !withoutJta.isEmpty()) {
             throw new DeploymentRejectedException(withoutJta);
         }
         DataSources sources = new DataSources(beans.container(), services.node().host());
@@ -54,12 +54,16 @@ final class SqlBinding implements ServiceBinding {
         }
     }
 
-    private static boolean hasJta() {
+    private static Transactions transactions(BeanAccess beans) {
         try {
             Class.forName("jakarta.transaction.UserTransaction", false, SqlBinding.class.getClassLoader());
-            return true;
+            return JtaTransactions.find(beans.container());
         } catch (ClassNotFoundException e) {
-            return false;
+            return Transactions.NONE;
+        } catch (RuntimeException e) {
+            // An application that needs no transactions must still start.
+            System.getLogger("io.muster.cdi").log(Level.WARNING, "the runtime's transactions are not available", e);
+            return Transactions.NONE;
         }
     }
 }
