@@ -1,6 +1,8 @@
 package io.muster.runtimes.orders;
 
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.annotation.Resource;
+import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
@@ -18,7 +20,15 @@ public class Pauses {
     private final Set<String> reached = ConcurrentHashMap.newKeySet();
 
     @Inject
-    TransactionSynchronizationRegistry transaction;
+    Instance<TransactionSynchronizationRegistry> bean;
+
+    @Resource
+    TransactionSynchronizationRegistry resource;
+
+    /** Returns the registry, which is only a bean in Quarkus and only a resource in Open Liberty. */
+    public TransactionSynchronizationRegistry transaction() {
+        return bean.isResolvable() ? bean.get() : resource;
+    }
 
     /** Holds the transaction with an id such as {@code after-step}. A restart forgets it. */
     public boolean arm(String id) {
@@ -31,7 +41,7 @@ public class Pauses {
 
     /** Marks the current transaction as that of a place. */
     public void at(String place, String id) {
-        transaction.registerInterposedSynchronization(new Synchronization() {
+        transaction().registerInterposedSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {
                 hold("before-" + place, id);

@@ -11,15 +11,13 @@ import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.annotation.Resource;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 
 /** The steps that use JPA. The id of an order selects how its step goes wrong. */
 @ApplicationScoped
 public class Payments {
     @PersistenceContext
     EntityManager entities;
-
-    @Inject
-    TransactionSynchronizationRegistry transaction;
 
     @Inject
     Pauses pauses;
@@ -35,7 +33,7 @@ public class Payments {
         pauses.at("step", order);
         switch (order) {
             case "unflushable" -> entities.persist(new Payment(null));
-            case "marked" -> transaction.setRollbackOnly();
+            case "marked" -> pauses.transaction().setRollbackOnly();
             case "checked" -> {
                 attempts.note("attempt of checked");
                 throw new IOException("the card was declined");
@@ -45,7 +43,7 @@ public class Payments {
         return order;
     }
 
-    @Job(sql = true, queue = "refunds")
+    @Job(sql = true, queue = "deliveries")
     @Transactional
     public void refund(String order) {
         entities.persist(new Payment("refund of " + order));
@@ -53,8 +51,12 @@ public class Payments {
 
     @Job(sql = true, timeout = "2s")
     @Transactional
-    public void linger(String order) {
-        entities.persist(new Payment("late " + order));
-        entities.createNativeQuery("select 1 from pg_sleep(60)").getSingleResult();
+    public void linger(String where) throws InterruptedException {
+        entities.persist(new Payment("late in the " + where));
+        if (where.equals("database")) {
+            entities.createNativeQuery("select 1 from pg_sleep(60)").getSingleResult();
+        } else {
+            new CountDownLatch(1).await();
+        }
     }
 }

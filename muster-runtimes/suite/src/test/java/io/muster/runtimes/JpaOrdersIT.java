@@ -57,6 +57,11 @@ class JpaOrdersIT {
         run(Platform.WILDFLY);
     }
 
+    @Test
+    void liberty() throws IOException {
+        run(Platform.LIBERTY);
+    }
+
     private void run(Platform runtime) throws IOException {
         database = PostgresServer.start();
         query("create table orders (id varchar primary key);"
@@ -103,8 +108,10 @@ class JpaOrdersIT {
             String end = end(order);
             assertTrue(end.startsWith("FAILED") && end.contains(failure), end);
         });
-        String late = server.call("linger", "first");
-        assertTrue(late.contains("did not finish within"), late);
+        for (String where : List.of("database", "method")) {
+            String late = server.call("linger", where);
+            assertTrue(late.contains("did not finish within"), late);
+        }
         assertEquals("null", server.call("refund", "first"));
     }
 

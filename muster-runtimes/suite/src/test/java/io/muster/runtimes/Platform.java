@@ -53,8 +53,9 @@ enum Platform {
                       </featureManager>
                       <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="%d" httpsPort="-1"/>
                       <webApplication location="${server.config.dir}/shop.war" contextRoot="/"/>
+                      %s
                     </server>
-                    """.formatted(server.httpPort()));
+                    """.formatted(server.httpPort(), server.database().map(Platform::libertyDatabase).orElse("")));
             return List.of(
                     "env",
                     "WLP_USER_DIR=" + server.directory(),
@@ -99,8 +100,12 @@ enum Platform {
                                   <datasource jndi-name="java:/orders" pool-name="orders">
                                     <connection-url>%s</connection-url>
                                     <driver>postgresql.jar</driver>
+                                    <validation>
+                                      <valid-connection-checker class-name="%s"/>
+                                      <validate-on-match>true</validate-on-match>
+                                    </validation>
                                   </datasource>
-                                """.formatted(server.database().orElseThrow()));
+                                """.formatted(server.database().orElseThrow(), WILDFLY_CHECKER));
             }
             Files.writeString(profile, settings);
             Files.copy(war(server), deployments.resolve("ROOT.war"), StandardCopyOption.REPLACE_EXISTING);
@@ -143,6 +148,10 @@ enum Platform {
         }
     };
 
+    /** Without it, WildFly hands out a closed connection again. */
+    private static final String WILDFLY_CHECKER =
+            "org.jboss.jca.adapters.jdbc.extensions.novendor.JDBC4ValidConnectionChecker";
+
     private static final Path SERVERS = Path.of("target/servers").toAbsolutePath();
 
     abstract List<String> command(Server server) throws IOException;
@@ -154,6 +163,16 @@ enum Platform {
 
     private static Path war(Server server) {
         return server.database().isPresent() ? built("orders-war", "orders.war") : built("war", "shop.war");
+    }
+
+    private static String libertyDatabase(String url) {
+        return """
+                <featureManager><feature>persistence-3.1</feature></featureManager>
+                <dataSource id="DefaultDataSource" type="javax.sql.ConnectionPoolDataSource">
+                  <jdbcDriver><library><file name="%s"/></library></jdbcDriver>
+                  <properties.postgresql URL="%s"/>
+                </dataSource>
+                """.formatted(driver(), url);
     }
 
     private static Path driver() {

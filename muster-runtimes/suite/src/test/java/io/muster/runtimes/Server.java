@@ -78,7 +78,7 @@ final class Server implements AutoCloseable {
                         "JAVA_HOME",
                         javaHome.toString(),
                         "JAVA_TOOL_OPTIONS",
-                        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m",
+                        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m -Dmuster.queue.deliveries.concurrency=1",
                         "MUSTER_NODE_ID",
                         id,
                         "MUSTER_NODE_HOST",
