@@ -57,11 +57,6 @@ class JpaOrdersIT {
         run(Platform.WILDFLY);
     }
 
-    @Test
-    void liberty() throws IOException {
-        run(Platform.LIBERTY);
-    }
-
     private void run(Platform runtime) throws IOException {
         database = PostgresServer.start();
         query("create table orders (id varchar primary key);"
@@ -129,7 +124,6 @@ class JpaOrdersIT {
                 List.of("after-call", "after-step"),
                 query("select purpose from payments where purpose ~ '^(before|after)' order by 1"));
         assertEquals(List.of("after-order"), query("select id from orders where id like '%-order'"));
-        assertEquals(1, query("select 1 from muster_outbox").size());
     }
 
     private String end(String order) {

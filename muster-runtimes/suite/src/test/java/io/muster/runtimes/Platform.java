@@ -55,7 +55,9 @@ enum Platform {
                       <webApplication location="${server.config.dir}/shop.war" contextRoot="/"/>
                       %s
                     </server>
-                    """.formatted(server.httpPort(), server.database().map(Platform::libertyDatabase).orElse("")));
+                    """.formatted(
+                            server.httpPort(),
+                            server.database().map(Platform::libertyDatabase).orElse("")));
             return List.of(
                     "env",
                     "WLP_USER_DIR=" + server.directory(),

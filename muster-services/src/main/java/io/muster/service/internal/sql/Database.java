@@ -37,6 +37,23 @@ public final class Database {
         Schema.require(connection, table, createsTables);
     }
 
+    /**
+     * Returns whether each statement of a connection commits by itself. Open Liberty reports auto-commit inside of a
+     * JTA transaction, but refuses to set it once a statement has enlisted the connection.
+     */
+    public static boolean autoCommits(Connection connection) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            return false;
+        }
+        Statements.execute(connection, "select 1");
+        try {
+            connection.setAutoCommit(true);
+            return true;
+        } catch (SQLException enlisted) {
+            return false;
+        }
+    }
+
     /** Returns whether Muster may create tables and indexes. */
     public boolean createsTables() {
         return createsTables;

@@ -122,7 +122,7 @@ final class SqlAttempt {
     private SqlSteps.Result enlisted(DataSource source, Body body) throws SQLException {
         SqlSteps.Result result = null;
         try (Connection connection = source.getConnection()) {
-            if (connection.getAutoCommit()) {
+            if (Database.autoCommits(connection)) {
                 throw notEnlisted();
             }
             abortWhenLate(physical(connection));
