@@ -17,8 +17,7 @@ import java.util.List;
 /** The jobs of {@link JobBenchmark} on db-scheduler, in its fastest mode: lock-and-fetch with immediate execution. */
 public final class DbSchedulerJobs implements JobRunner {
     private static final int THREADS = 50;
-    private static final String TABLE =
-            """
+    private static final String TABLE = """
             create table scheduled_tasks (
                 task_name text, task_instance text, task_data bytea, execution_time timestamptz not null,
                 picked boolean not null, picked_by text, last_success timestamptz, last_failure timestamptz,
@@ -28,7 +27,8 @@ public final class DbSchedulerJobs implements JobRunner {
             create index on scheduled_tasks (last_heartbeat)""";
 
     private final HikariDataSource pool = new HikariDataSource();
-    private final OneTimeTask<Long> task = Tasks.oneTime("count", Long.class).execute((job, context) -> JobBenchmark.started());
+    private final OneTimeTask<Long> task =
+            Tasks.oneTime("count", Long.class).execute((job, context) -> JobBenchmark.started());
     private final Scheduler scheduler;
 
     private DbSchedulerJobs(String jdbcUrl) throws SQLException {
@@ -72,7 +72,11 @@ public final class DbSchedulerJobs implements JobRunner {
 
     @Override
     public void enqueueAll(List<Long> ids) {
-        scheduler.scheduleBatch(ids.stream().<TaskInstance<?>>map(id -> task.instance(Long.toString(id), id)).toList(), Instant.now());
+        scheduler.scheduleBatch(
+                ids.stream()
+                        .<TaskInstance<?>>map(id -> task.instance(Long.toString(id), id))
+                        .toList(),
+                Instant.now());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.bench;
 
 import io.muster.cdi.Job;
+import io.muster.cdi.service.ServiceRuntime;
 import io.muster.service.Services;
 import io.muster.service.job.JobType;
 import io.muster.service.job.StoredSchedule;
