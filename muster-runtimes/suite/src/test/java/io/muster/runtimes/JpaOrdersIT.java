@@ -57,6 +57,11 @@ class JpaOrdersIT {
         run(Platform.WILDFLY);
     }
 
+    @Test
+    void liberty() throws IOException {
+        run(Platform.LIBERTY);
+    }
+
     private void run(Platform runtime) throws IOException {
         database = PostgresServer.start();
         query("create table orders (id varchar primary key);"

@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -64,8 +65,7 @@ final class OutboxTable {
         connections.requireTable(connection);
         try (PreparedStatement insert = connection.prepareStatement("insert into muster_outbox (cluster_name, batch,"
                 + " seq, kind, target, payload, created, due) values (?, ?, ?, ?, ?, ?, ?, ?)")) {
-            // Some pools enlist a connection in the JTA transaction only with its first statement.
-            if (connection.getAutoCommit()) {
+            if (Database.autoCommits(connection)) {
                 return false;
             }
             long now = now();
