@@ -1,13 +1,16 @@
 package io.muster.cdi.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Activity;
 import io.muster.cdi.Container;
 import io.muster.cdi.Job;
+import io.muster.service.queue.Queues;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JobDeploymentTest {
@@ -46,6 +49,28 @@ class JobDeploymentTest {
                 "1677 Chores.opaque: ",
                 "1672 Chores.call: names the queue 'partner'")) {
             assertTrue(message.contains(expected), expected + " in " + message);
+        }
+    }
+
+    @ApplicationScoped
+    static class Mailer {
+        @Job(queue = "mail")
+        void send() {}
+    }
+
+    @Test
+    void aKeyOfAQueueCountsAlsoIfAVariableHasItsName() {
+        Map<String, String> keys = Map.of(
+                "muster.shards", "1", "muster.queue.mail.concurrency", "2", "MUSTER_QUEUE_MAIL_CONCURRENCY", "2");
+        try (Container container = Container.with(keys, Mailer.class)) {
+            assertEquals(
+                    2,
+                    container
+                            .get(Queues.class)
+                            .status("mail")
+                            .limits()
+                            .orElseThrow()
+                            .concurrency());
         }
     }
 }

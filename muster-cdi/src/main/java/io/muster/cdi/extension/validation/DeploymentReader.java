@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.cdi.Replicated;
@@ -97,9 +98,22 @@ public final class DeploymentReader {
         source.getPropertyNames().forEach(names::add);
         names.removeIf(name -> {
             String variable = name.replaceAll("[^a-zA-Z0-9]", "_").toUpperCase(Locale.ROOT);
-            return name.startsWith("muster.") && (names.contains(variable) || System.getenv(variable) != null);
+            return name.startsWith("muster.")
+                    && !isNamedKey(name)
+                    && (names.contains(variable) || System.getenv(variable) != null);
         });
         return names;
+    }
+
+    /**
+     * Returns whether a name is a key of a queue, a shard group or a bean, which only its name makes known. A variable
+     * does not tell the case of a bean's name, so it can only override a key that another source spells.
+     */
+    private static boolean isNamedKey(String name) {
+        return ConfigKeys.known(name)
+                && (name.startsWith("muster.queue.")
+                        || name.startsWith("muster.shard-group.")
+                        || (name.startsWith("muster.bean.") && !name.equals(name.toLowerCase(Locale.ROOT))));
     }
 
     private @Nullable String value(String key) {
