@@ -12,6 +12,7 @@ public class Payment {
     @Id
     private String id;
 
+    @SuppressWarnings("UnusedVariable") // the persistence provider reads it
     private String purpose;
 
     protected Payment() {}
