@@ -165,7 +165,7 @@ public interface NodeEnvironment {
 
     /** Starts a thread for {@link io.muster.Host#start}; what the task throws goes to {@code onFailure}. */
     default Thread start(String name, Runnable task, Consumer<Throwable> onFailure) {
-        return Thread.ofVirtual()
+        return TaskThreads.builder()
                 .name(name)
                 .inheritInheritableThreadLocals(false)
                 .uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure))

@@ -8,14 +8,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs short tasks on virtual threads, and keeps those that get no thread for a later attempt.
+ * Runs short tasks on {@link TaskThreads}, and keeps those that get no thread for a later attempt.
  *
  * <p>A virtual thread needs a carrier, and the JVM ends idle carriers. Starting one therefore fails while the process
  * is at its thread limit. Thread-safe.
  */
 public final class ShortTasks {
     /** The instance for all nodes, because the thread limit applies to the process. */
-    public static final ShortTasks PROCESS = new ShortTasks(Thread.ofVirtual().factory());
+    public static final ShortTasks PROCESS =
+            new ShortTasks(TaskThreads.builder().factory());
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int WAITING_MAX = 1 << 16;
