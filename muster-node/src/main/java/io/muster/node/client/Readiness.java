@@ -107,7 +107,9 @@ public final class Readiness {
 
     /** Replacing the next node before this one has its replicas back could cost a shard its quorum. */
     private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
-        if (report.leader() == 0 && context.peerAdmission().wasQuarantined()) {
+        boolean lostData = context.peerAdmission().identity().isQuarantined()
+                || context.peerAdmission().wasQuarantined();
+        if (report.leader() == 0 && lostData) {
             refilling.add(state);
             return new Reason(NOT_READY, "this node has lost its data, and has not heard from the shard's leader yet");
         }
