@@ -113,6 +113,8 @@
     <!-- Layers: each package may use only packages above it in this list. -->
     <subpackage name="env">
       <allow pkg="io.muster.node.(env)" regex="true"/>
+      <!-- The context of an application server is found in JNDI. -->
+      <allow pkg="javax.naming"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="peer">

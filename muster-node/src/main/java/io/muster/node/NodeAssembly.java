@@ -21,6 +21,7 @@ import io.muster.node.call.Request;
 import io.muster.node.client.GroupView;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.env.ContainerContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
@@ -101,6 +102,7 @@ public final class NodeAssembly {
     private final NodeEnvironment environment;
     private final Storage kept;
     private final @Nullable ClassLoader classLoader;
+    private final ContainerContext container = ContainerContext.capture();
     private final RandomGenerator random;
     private final NodeHealth health = new NodeHealth();
     private final NodeMetrics metrics;
@@ -137,9 +139,9 @@ public final class NodeAssembly {
         this.kept = kept;
         this.random = environment.random();
         this.network = new NodeNetwork(config, schema, environment, random);
-        this.events = new EventHub(environment);
+        this.events = new EventHub(environment, container);
         this.classLoader = Thread.currentThread().getContextClassLoader();
-        this.host = new NodeHost(environment, classLoader, () -> LockedSection.forbid("a wait"));
+        this.host = new NodeHost(environment, classLoader, container, () -> LockedSection.forbid("a wait"));
         this.admission = new CallLimiter(config.limits(), environment);
         this.clock = new TickClock(environment.nanoTime(), config.timing());
         GroupView nothing = () -> "MUSTER-0103 this node is starting";
@@ -448,8 +450,8 @@ public final class NodeAssembly {
                     metrics,
                     () -> log.stats().bytes(),
                     applyProgress);
-            appliers.add(
-                    new Applier(loop.events(), metrics, classLoader, storage.snapshots(), scheduler, applyProgress));
+            appliers.add(new Applier(
+                    loop.events(), metrics, classLoader, container, storage.snapshots(), scheduler, applyProgress));
         }
         loop.serve(writer.tasks(), ApplierPool.of(appliers, groups), snapshotWorker);
         return new NodeThreads(

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * Implements {@link Transactions} with Jakarta Transactions. Load this class only if that API is present. All lookups
- * happen at the start, because {@code java:comp} is not available on Muster's threads.
+ * happen at the start, because a server without Jakarta Concurrency has no {@code java:comp} on Muster's threads.
  */
 final class JtaTransactions implements Transactions {
     private final TransactionSynchronizationRegistry registry;

@@ -24,6 +24,7 @@ public final class EventHub {
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     private final NodeEnvironment environment;
+    private final ContainerContext context;
     private final List<Consumer<ClusterEvent>> listeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new UnqueuedLock();
     private final ArrayDeque<ClusterEvent> queue = new ArrayDeque<>();
@@ -34,6 +35,12 @@ public final class EventHub {
     private int lines;
 
     public EventHub(NodeEnvironment environment) {
+        this(environment, ContainerContext.NONE);
+    }
+
+    /** Creates a hub whose listeners run in a context. */
+    public EventHub(NodeEnvironment environment, ContainerContext context) {
+        this.context = context;
         this.environment = environment;
         this.secondBegan = environment.nanoTime();
     }
@@ -107,7 +114,7 @@ public final class EventHub {
             lock.unlock();
         }
         if (start) {
-            environment.run("muster-events", this::deliver);
+            environment.run("muster-events", () -> context.run(this::deliver));
         }
     }
 

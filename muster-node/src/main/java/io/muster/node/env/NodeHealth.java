@@ -11,9 +11,12 @@ import io.muster.log.LogDamagedException;
 import io.muster.log.LogFailedException;
 import io.muster.raft.InvariantViolation;
 import io.muster.snapshot.SnapshotDamagedException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,6 +180,12 @@ public final class NodeHealth {
             when failed.full() ->
                 StorageException.Reason.DISK_FULL.code() + " the disk is full: " + said
                         + ". Nothing that was acknowledged is lost: free some space there, then restart this node";
+            // A thread can meet the loss before the periodic check of the files does.
+            case RuntimeException failed
+            when part == Part.LOG && missesFile(failed) ->
+                StorageException.Reason.FAILED.code()
+                        + " a file of the data directory was deleted or moved while the node was running: " + said
+                        + ". Stop the node, then move the directory back or start with an empty one";
             case LogFailedException failed -> StorageException.Reason.FAILED.code() + " the log has failed: " + said;
             case LogDamagedException damaged -> StorageException.Reason.CORRUPT.code() + " the log is damaged: " + said;
             case SnapshotDamagedException damaged ->
@@ -193,6 +202,12 @@ public final class NodeHealth {
                         }
                         + " has died: " + thrown;
         };
+    }
+
+    private static boolean missesFile(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(4)
+                .anyMatch(NoSuchFileException.class::isInstance);
     }
 
     /** Why this node takes no further part, null while it does. */

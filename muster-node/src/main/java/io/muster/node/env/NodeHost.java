@@ -21,6 +21,7 @@ public final class NodeHost implements Host {
 
     private final NodeEnvironment environment;
     private final @Nullable ClassLoader classLoader;
+    private final ContainerContext context;
     private final Runnable beforeWait;
     private final SystemTasks system = new OwnTasks();
 
@@ -28,9 +29,15 @@ public final class NodeHost implements Host {
      * Creates the host of a node.
      *
      * @param classLoader the context class loader of tasks
+     * @param context the context of tasks that may run the application's code
      * @param beforeWait throws if the calling thread must not wait
      */
-    public NodeHost(NodeEnvironment environment, @Nullable ClassLoader classLoader, Runnable beforeWait) {
+    public NodeHost(
+            NodeEnvironment environment,
+            @Nullable ClassLoader classLoader,
+            ContainerContext context,
+            Runnable beforeWait) {
+        this.context = context;
         this.environment = environment;
         this.classLoader = classLoader;
         this.beforeWait = beforeWait;
@@ -50,7 +57,7 @@ public final class NodeHost implements Host {
     public Thread start(String name, Runnable task) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(task, "task");
-        return environment.start(name, withClassLoader(task), failure -> logFailure(name, failure));
+        return environment.start(name, withClassLoader(() -> context.run(task)), failure -> logFailure(name, failure));
     }
 
     private Runnable withClassLoader(Runnable task) {

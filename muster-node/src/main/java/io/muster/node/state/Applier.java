@@ -10,6 +10,7 @@ import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
 import io.muster.node.env.AnswerRunner;
+import io.muster.node.env.ContainerContext;
 import io.muster.node.env.NodeMetrics;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -47,6 +48,7 @@ public final class Applier implements Duty {
     private final Mailbox<LoopEvent> loop;
     private final NodeMetrics metrics;
     private final @Nullable ClassLoader classLoader;
+    private final ContainerContext context;
     private final WakeSignal bell = new WakeSignal();
     private final Mailbox<ApplyTask> tasks = new Mailbox<>(ApplyTask.class, TASKS, bell);
     private final SnapshotStore store;
@@ -55,6 +57,7 @@ public final class Applier implements Duty {
     private final Captures captures;
     private final ApplyProgress applyProgress;
     private final Consumer<ApplyTask> onTask = this::carryOut;
+    private final Runnable drain = this::drainTasks;
     private boolean begun;
     private boolean snapshotWaits;
     private long now;
@@ -64,6 +67,7 @@ public final class Applier implements Duty {
      *
      * @param loop where to report
      * @param classLoader context class loader that user code sees
+     * @param context the application server's context that user code sees
      * @param store where snapshots are read from
      * @param snapshots takes them
      * @param applyProgress shared with it
@@ -72,6 +76,7 @@ public final class Applier implements Duty {
             Mailbox<LoopEvent> loop,
             NodeMetrics metrics,
             @Nullable ClassLoader classLoader,
+            ContainerContext context,
             SnapshotStore store,
             SnapshotScheduler snapshots,
             ApplyProgress applyProgress) {
@@ -83,6 +88,7 @@ public final class Applier implements Duty {
         this.loop = loop;
         this.metrics = metrics;
         this.classLoader = classLoader;
+        this.context = context;
     }
 
     public WakeSignal bell() {
@@ -105,11 +111,15 @@ public final class Applier implements Duty {
             Thread.currentThread().setContextClassLoader(classLoader);
         }
         now = nowNanos;
-        tasks.drain(onTask);
+        context.run(drain);
         checks.maybeTick(nowNanos);
         captures.advanceAll(nowNanos);
         snapshotWaits = snapshots.look(nowNanos);
         return 0;
+    }
+
+    private void drainTasks() {
+        tasks.drain(onTask);
     }
 
     private void carryOut(ApplyTask task) {

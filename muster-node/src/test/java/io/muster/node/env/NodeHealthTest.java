@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyHaltedException;
+import io.muster.StorageException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import org.junit.jupiter.api.Test;
 
 final class NodeHealthTest {
@@ -22,5 +25,14 @@ final class NodeHealthTest {
         NodeHealth health = new NodeHealth();
         health.fail(NodeHealth.Part.APPLIER, new IllegalStateException("planted"));
         assertTrue(health.refusal(null).getMessage().startsWith("MUSTER-0402 this node stopped applying: MUSTER-9002"));
+    }
+
+    @Test
+    void aMissingFileIsReportedAsALossOfStorageWithItsRemedy() {
+        NodeHealth health = new NodeHealth();
+        health.fail(NodeHealth.Part.LOG, new UncheckedIOException("snap/1.snap", new NoSuchFileException("1.tmp")));
+        String reason = health.failure();
+        assertTrue(reason.startsWith(StorageException.Reason.FAILED.code()), reason);
+        assertTrue(reason.contains("was deleted or moved while the node was running: snap/1.snap. Stop"), reason);
     }
 }

@@ -11,6 +11,7 @@ import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
+import io.muster.node.env.ContainerContext;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.fixture.Journal;
@@ -42,6 +43,7 @@ class ApplierTest {
             loop,
             new NodeMetrics(),
             Thread.currentThread().getContextClassLoader(),
+            ContainerContext.NONE,
             store,
             new SnapshotScheduler(
                     store,

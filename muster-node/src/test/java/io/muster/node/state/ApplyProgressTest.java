@@ -12,6 +12,7 @@ import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
+import io.muster.node.env.ContainerContext;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.raft.Entry;
@@ -49,6 +50,7 @@ class ApplyProgressTest {
             loop,
             new NodeMetrics(),
             Thread.currentThread().getContextClassLoader(),
+            ContainerContext.NONE,
             store,
             new SnapshotScheduler(store, AFTER_ALL, snapshotWorker, loop, new NodeMetrics(), () -> 0, applyProgress),
             applyProgress);

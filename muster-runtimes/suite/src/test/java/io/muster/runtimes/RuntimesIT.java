@@ -94,7 +94,11 @@ class RuntimesIT {
         services(one, two);
         switch (runtime) {
             case QUARKUS -> telemetry(one, two);
-            case LIBERTY, PAYARA_6, PAYARA_7 -> adoptedTimer();
+            case WILDFLY -> namespace();
+            case LIBERTY, PAYARA_6, PAYARA_7 -> {
+                namespace();
+                adoptedTimer();
+            }
             default -> {}
         }
         two.kill();
@@ -155,6 +159,12 @@ class RuntimesIT {
         Await.until("a replica's span", PATIENCE, () -> two.observed("muster.apply") > 0);
         Await.until("a gauge", PATIENCE, () -> two.observed("muster_raft_commit_index") > 0);
         Await.until("a histogram", PATIENCE, () -> two.observed("muster_fsync_latency_microseconds") > 0);
+    }
+
+    private void namespace() {
+        for (Server server : servers) {
+            assertEquals("write true, observer true", server.get("/namespace").body(), server.directory()::toString);
+        }
     }
 
     /** Each server fires the timer every second, so all three would count if Muster did not intercept it. */

@@ -1,0 +1,100 @@
+package io.muster.node.env;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context that an application server gives to the threads of an application, such as the names in {@code
+ * java:comp}. A server needs it to inject a {@code @Resource} into a bean that one of Muster's threads is the first to
+ * use. The context comes from Jakarta Concurrency, whose API may be absent. Thread-safe.
+ *
+ * <p>Apply it outside of any transaction: a server rolls back a transaction that is still open when the context ends.
+ */
+public final class ContainerContext {
+    /** Stands for a program outside of an application server. */
+    public static final ContainerContext NONE = new ContainerContext(null);
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    /** Otherwise Open Liberty starts a local transaction, which keeps each closed connection until the task ends. */
+    private static final Map<String, String> PROPERTIES =
+            Map.of("jakarta.enterprise.concurrent.TRANSACTION", "USE_TRANSACTION_OF_EXECUTION_THREAD");
+
+    private final @Nullable Executor contextual;
+
+    /** Creates a context from an executor that runs each task on the calling thread. */
+    ContainerContext(@Nullable Executor contextual) {
+        this.contextual = contextual;
+    }
+
+    /** Returns the context of the calling thread, or {@link #NONE}. */
+    @SuppressWarnings("BanJNDI") // the name is a constant
+    public static ContainerContext capture() {
+        try {
+            Class<?> api = Class.forName(
+                    "jakarta.enterprise.concurrent.ContextService",
+                    false,
+                    Thread.currentThread().getContextClassLoader());
+            Object service = InitialContext.doLookup("java:comp/DefaultContextService");
+            Executor direct = Runnable::run;
+            return new ContainerContext(
+                    (Executor) api.getMethod("createContextualProxy", Object.class, Map.class, Class.class)
+                            .invoke(service, direct, PROPERTIES, Executor.class));
+        } catch (ReflectiveOperationException | NamingException | RuntimeException | LinkageError e) {
+            LOG.log(Level.DEBUG, "there is no context of an application server: {0}", e.toString());
+            return NONE;
+        }
+    }
+
+    /** Runs a task once on the calling thread, and throws what the task throws. */
+    public void run(Runnable task) {
+        if (contextual == null) {
+            task.run();
+            return;
+        }
+        Attempt attempt = new Attempt(task);
+        try {
+            contextual.execute(attempt);
+        } catch (RuntimeException e) {
+            // A server may refuse the context while the application starts or stops, and Muster works at both times.
+            LOG.log(Level.DEBUG, "the application server has refused its context", e);
+        }
+        attempt.finish();
+    }
+
+    /** Keeps the failure of a task apart from the failures of the server. */
+    private static final class Attempt implements Runnable {
+        private final Runnable task;
+        private boolean begun;
+        private @Nullable Throwable failure;
+
+        Attempt(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            begun = true;
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                failure = e;
+            }
+        }
+
+        void finish() {
+            if (!begun) {
+                task.run();
+            } else if (failure instanceof Error error) {
+                throw error;
+            } else if (failure instanceof RuntimeException exception) {
+                throw exception;
+            }
+        }
+    }
+}

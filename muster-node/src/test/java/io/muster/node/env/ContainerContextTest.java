@@ -1,0 +1,48 @@
+package io.muster.node.env;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+final class ContainerContextTest {
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @Test
+    void aPlainProgramHasNoContext() {
+        assertSame(ContainerContext.NONE, ContainerContext.capture());
+    }
+
+    @Test
+    void aTaskRunsOnceIfTheServerRefusesTheContext() {
+        new ContainerContext(task -> {
+                    throw new IllegalStateException("the application is disabled");
+                })
+                .run(runs::incrementAndGet);
+        assertEquals(1, runs.get());
+    }
+
+    @Test
+    void aTaskRunsOnceIfTheServerFailsAfterIt() {
+        new ContainerContext(task -> {
+                    task.run();
+                    throw new IllegalStateException("the context cannot be removed");
+                })
+                .run(runs::incrementAndGet);
+        assertEquals(1, runs.get());
+    }
+
+    @Test
+    void theFailureOfATaskReachesTheCallerUnchanged() {
+        ContainerContext context = new ContainerContext(Runnable::run);
+        RuntimeException failure = new IllegalStateException("planted");
+        Runnable task = () -> {
+            runs.incrementAndGet();
+            throw failure;
+        };
+        assertSame(failure, assertThrows(IllegalStateException.class, () -> context.run(task)));
+        assertEquals(1, runs.get());
+    }
+}
