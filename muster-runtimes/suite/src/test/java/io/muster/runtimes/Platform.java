@@ -57,7 +57,7 @@ enum Platform {
                     </server>
                     """.formatted(
                             server.httpPort(),
-                            server.database().map(Platform::libertyDatabase).orElse("")));
+                            server.database().map(Platform::libertyDatabase).orElse(LIBERTY_CONCURRENCY)));
             return List.of(
                     "env",
                     "WLP_USER_DIR=" + server.directory(),
@@ -153,6 +153,10 @@ enum Platform {
     /** Without it, WildFly hands out a closed connection again. */
     private static final String WILDFLY_CHECKER =
             "org.jboss.jca.adapters.jdbc.extensions.novendor.JDBC4ValidConnectionChecker";
+
+    /** Gives Muster's threads the names in {@code java:comp}. The application with JPA shows a server without it. */
+    private static final String LIBERTY_CONCURRENCY =
+            "<featureManager><feature>concurrent-3.0</feature></featureManager>";
 
     private static final Path SERVERS = Path.of("target/servers").toAbsolutePath();
 
