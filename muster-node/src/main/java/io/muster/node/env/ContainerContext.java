@@ -82,18 +82,18 @@ public final class ContainerContext {
             begun = true;
             try {
                 task.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 failure = e;
             }
         }
 
-        void finish() {
+        /** Rethrows a checked exception too, which Kotlin code throws without declaring it. */
+        @SuppressWarnings("unchecked") // erased, so the cast checks nothing
+        <E extends Throwable> void finish() throws E {
             if (!begun) {
                 task.run();
-            } else if (failure instanceof Error error) {
-                throw error;
-            } else if (failure instanceof RuntimeException exception) {
-                throw exception;
+            } else if (failure != null) {
+                throw (E) failure;
             }
         }
     }

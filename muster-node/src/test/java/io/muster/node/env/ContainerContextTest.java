@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +45,24 @@ final class ContainerContextTest {
         };
         assertSame(failure, assertThrows(IllegalStateException.class, () -> context.run(task)));
         assertEquals(1, runs.get());
+    }
+
+    @Test
+    void anUndeclaredCheckedExceptionIsNotTakenForAFailureOfTheServer() {
+        // A server's proxy wraps what its interface does not declare.
+        ContainerContext context = new ContainerContext(task -> {
+            try {
+                task.run();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        });
+        IOException failure = new IOException("planted");
+        assertSame(failure, assertThrows(IOException.class, () -> context.run(() -> throwUndeclared(failure))));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> void throwUndeclared(Exception failure) throws E {
+        throw (E) failure;
     }
 }
