@@ -95,12 +95,18 @@
     <allow pkg="javax.naming"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
+  <subpackage name="auth">
+    <allow class="io.muster.codec.JsonText"/>
+    <allow pkg="io.muster.spi"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="transport">
-    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|tls|wire)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|tls|auth|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <!-- Discovery produces the transport's addresses; the transport does not know their source. -->
   <subpackage name="discovery">
+    <allow pkg="javax.naming"/>
     <allow pkg="io.muster.(duty|raft|spi|transport|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
@@ -186,6 +192,7 @@
 
   <!-- The services see the API, the ports and the codec of the node. ArchitectureTest forbids cycles among them. -->
   <subpackage name="service">
+    <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.service"/>

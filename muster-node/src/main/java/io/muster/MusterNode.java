@@ -249,6 +249,17 @@ public final class MusterNode implements AutoCloseable {
     }
 
     /**
+     * Returns the claims of a node's current ticket, as this node has verified them. The names of nested JWT claims are
+     * joined with dots. The result differs between nodes and over time, so a state machine must not depend on it.
+     *
+     * @param nodeId the id of a connected peer or of this node
+     * @return the values of each claim, empty without a valid ticket; the call does not block
+     */
+    public Map<String, List<String>> claims(String nodeId) {
+        return running.claims(nodeId);
+    }
+
+    /**
      * Registers a listener for the events of all groups. Events are delivered in order, outside the event loop. The
      * first listener also receives up to 1024 events that occurred since startup.
      *

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Converts between JSON text and trees of maps, lists, strings, booleans, numbers and null. Parsed numbers are exact:
  * an {@code Integer} or a {@code Long} if they fit, and a {@code BigDecimal} otherwise.
  */
-final class JsonText {
+public final class JsonText {
     /** Bounds the digits and the exponent of a number, since arithmetic on it takes more than linear time. */
     private static final int DIGITS_MAX = 2_000;
 
@@ -30,7 +30,7 @@ final class JsonText {
     }
 
     /** Parses one document into maps from the supplier, or throws {@link IllegalArgumentException}. */
-    static @Nullable Object parse(String text, Supplier<Map<String, @Nullable Object>> maps) {
+    public static @Nullable Object parse(String text, Supplier<Map<String, @Nullable Object>> maps) {
         JsonText parser = new JsonText(text, maps);
         Object value = parser.value(0);
         parser.skipSpace();

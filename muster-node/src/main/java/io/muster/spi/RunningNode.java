@@ -9,6 +9,7 @@ import io.muster.Host;
 import io.muster.Requests;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -108,6 +109,15 @@ public interface RunningNode extends AutoCloseable {
     /** {@return the interface for adding metrics and spans to those of this node} */
     default Telemetry telemetry() {
         throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
+    }
+
+    /**
+     * {@return the verified claims of a node's ticket; see {@link io.muster.MusterNode#claims}}
+     *
+     * @param nodeId the id of a peer or of this node
+     */
+    default Map<String, List<String>> claims(String nodeId) {
+        return Map.of();
     }
 
     /** Announces a stop; see {@link io.muster.MusterNode#prepareToClose}. */

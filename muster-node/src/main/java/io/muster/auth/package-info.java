@@ -1,0 +1,9 @@
+/**
+ * Verification of JSON Web Tokens with the cryptography of the JDK, and the tickets that nodes show each other.
+ *
+ * <p>This package is internal.
+ */
+@NullMarked
+package io.muster.auth;
+
+import org.jspecify.annotations.NullMarked;
