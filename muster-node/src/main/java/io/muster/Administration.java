@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -179,6 +180,20 @@ public interface Administration {
     }
 
     /**
+     * Writes a {@linkplain #backup(OutputStream, Duration) backup} with a description in its manifest.
+     *
+     * @param out the destination; flushed and not closed. Discard its content if this method throws
+     * @param description one line of at most 1,000 characters, which is not encrypted
+     * @param timeout the maximum time to wait for the snapshots
+     * @return the manifest of the backup
+     * @throws BackupException if the backup fails
+     * @throws MusterException if a group has no reachable leader
+     */
+    default Backup backup(OutputStream out, String description, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " describes no backups");
+    }
+
+    /**
      * Writes a {@linkplain #backup(OutputStream, Duration) backup} into a directory, and then deletes the oldest ones.
      * The file is named like {@code muster-20260131T020000.000Z.backup} once it is complete and durable. Files with
      * other names are left alone.
@@ -193,4 +208,95 @@ public interface Administration {
     default Path backup(Path directory, int keep, Duration timeout) {
         return BackupFiles.write(directory, keep, out -> backup(out, timeout));
     }
+
+    /**
+     * Takes a {@linkplain #snapshot snapshot} of a group, and removes all entries that it includes from this node's
+     * log. A member that still needs those entries from this node fetches the snapshot instead.
+     *
+     * @param group the group name
+     * @param timeout the maximum time to wait
+     * @return the index at which the log now begins
+     * @throws BackupException if the group cannot be snapshotted here, or the snapshot fails or is late
+     * @throws IllegalArgumentException if this node has no such group
+     * @throws MusterException if no leader is reachable
+     */
+    default long compact(String group, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " compacts no log");
+    }
+
+    /**
+     * Reads entries of this node's log for diagnosis. This needs no quorum. A page ends early after about 1 MiB.
+     *
+     * @param group the group name
+     * @param from the first index, or 0 for the last {@code limit} entries; compacted entries are skipped
+     * @param limit the maximum number of entries, 1 to 1,000
+     * @param timeout the maximum time to wait
+     * @return the entries and the extent of the log
+     * @throws IllegalArgumentException if this node has no such group, or a number is out of range
+     * @throws MusterException if this node holds no replica of the group, or does not answer in time
+     */
+    default LogPage log(String group, long from, int limit, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " shows no log");
+    }
+
+    /**
+     * Shows an excerpt of this node's replica for diagnosis. This needs no quorum, so the state may be stale.
+     *
+     * @param group the group name
+     * @param prefix selects the fields whose names begin with it, such as {@code Stock.items}; empty for all
+     * @param limit the maximum number of elements of each collection, 1 to 1,000
+     * @param timeout the maximum time to wait
+     * @return the excerpt
+     * @throws IllegalArgumentException if this node has no such group, or the limit is out of range
+     * @throws MusterException if this node cannot show the state, or does not answer in time
+     */
+    default StateExcerpt state(String group, String prefix, int limit, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " shows no state");
+    }
+
+    /**
+     * Publishes a {@link ClusterEvent.Custom} to this node's listeners, management API and alert webhook, without
+     * waiting for them. The event is neither stored nor replicated.
+     *
+     * @param name the name of the event
+     * @param fields its details, which every monitor can read
+     * @throws IllegalArgumentException if the event exceeds the limits of {@link ClusterEvent.Custom}
+     */
+    default void publishEvent(String name, Map<String, String> fields) {
+        throw new UnsupportedOperationException(getClass().getName() + " publishes no events");
+    }
+
+    /**
+     * Consecutive entries of one node's log.
+     *
+     * @param firstIndex the index at which the log begins; above {@code lastIndex} if it is empty
+     * @param lastIndex the index at which it ends
+     * @param commitIndex the highest index known to be committed; later entries may still be replaced
+     * @param entries the entries, in order
+     */
+    record LogPage(long firstIndex, long lastIndex, long commitIndex, List<LogEntry> entries) {
+        /** Copies the list. */
+        public LogPage {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /**
+     * An entry of the log.
+     *
+     * @param index its index
+     * @param term its term
+     * @param kind {@code COMMAND}, {@code CONFIG}, {@code NOOP} or {@code SESSION}
+     * @param bytes the size of its payload
+     * @param json an excerpt of its content as a JSON object, with {@link Sensitive} values masked
+     */
+    record LogEntry(long index, long term, String kind, int bytes, String json) {}
+
+    /**
+     * An excerpt of a replica's state.
+     *
+     * @param appliedIndex the last entry that the state includes
+     * @param json its fields as a JSON object, with {@link Sensitive} values masked
+     */
+    record StateExcerpt(long appliedIndex, String json) {}
 }

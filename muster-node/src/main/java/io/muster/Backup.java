@@ -17,15 +17,41 @@ import java.util.function.Function;
  * @param groups the snapshot of each group
  * @param bytes the size of the backup
  * @param sha256 the checksum that ends the backup and covers all bytes before it, in hexadecimal
+ * @param description the text that was given with the backup, or the empty string
+ * @param compressed whether the snapshots are compressed
+ * @param encrypted whether the snapshots are encrypted; the values of this record never are
  */
-public record Backup(Instant time, String clusterName, String nodeId, List<Part> groups, long bytes, String sha256) {
+public record Backup(
+        Instant time,
+        String clusterName,
+        String nodeId,
+        List<Part> groups,
+        long bytes,
+        String sha256,
+        String description,
+        boolean compressed,
+        boolean encrypted) {
     /** Copies the list. */
     public Backup {
         groups = List.copyOf(groups);
     }
 
     /**
-     * Checks a whole backup without restoring it, in constant memory.
+     * Describes a backup without description, compression and encryption.
+     *
+     * @param time when the snapshots were complete
+     * @param clusterName the name of the source cluster
+     * @param nodeId the node that wrote the backup
+     * @param groups the snapshot of each group
+     * @param bytes the size of the backup
+     * @param sha256 its checksum in hexadecimal
+     */
+    public Backup(Instant time, String clusterName, String nodeId, List<Part> groups, long bytes, String sha256) {
+        this(time, clusterName, nodeId, groups, bytes, sha256, "", false, false);
+    }
+
+    /**
+     * Checks a whole backup without restoring it, in constant memory. An encrypted backup needs no key for this.
      *
      * @param in the backup; read to its end and not closed
      * @return its description
@@ -33,6 +59,18 @@ public record Backup(Instant time, String clusterName, String nodeId, List<Part>
      */
     public static Backup verify(InputStream in) {
         return NodeFactory.installed().verify(in);
+    }
+
+    /**
+     * Checks a whole backup, and that it can be decrypted if it is encrypted.
+     *
+     * @param in the backup; read to its end and not closed
+     * @param keyFile a file like that of {@code muster.backup.key-file}
+     * @return its description
+     * @throws BackupException if it is damaged, truncated or unreadable, or the file lacks its key
+     */
+    public static Backup verify(InputStream in, Path keyFile) {
+        return NodeFactory.installed().verify(in, keyFile);
     }
 
     /**
@@ -52,7 +90,9 @@ public record Backup(Instant time, String clusterName, String nodeId, List<Part>
     @Override
     public String toString() {
         return "backup of cluster " + clusterName + " by node " + nodeId + " at " + time + ": " + groups.size()
-                + (groups.size() == 1 ? " group, " : " groups, ") + bytes + " bytes";
+                + (groups.size() == 1 ? " group, " : " groups, ") + bytes + " bytes"
+                + (compressed ? ", compressed" : "") + (encrypted ? ", encrypted" : "")
+                + (description.isEmpty() ? "" : " (" + description + ")");
     }
 
     /**

@@ -1,6 +1,10 @@
 package io.muster;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * An event in a group, as observed by this node. Events are delivered in order, outside the event loop. A slow listener
@@ -169,6 +173,90 @@ public sealed interface ClusterEvent {
      * @param reason a message that starts with an error code
      */
     record StorageFailed(String group, long term, String node, String reason) implements ClusterEvent {}
+
+    /**
+     * A snapshot of this node's replica has become durable.
+     *
+     * @param group name of the group
+     * @param term current term
+     * @param node id of this node
+     * @param index the last entry that the snapshot includes
+     * @param bytes its size before compression
+     */
+    record SnapshotTaken(String group, long term, String node, long index, long bytes) implements ClusterEvent {}
+
+    /**
+     * This node could not take a snapshot. The log grows until a later attempt succeeds.
+     *
+     * @param group name of the group
+     * @param term current term
+     * @param node id of this node
+     * @param reason a message that starts with an error code
+     */
+    record SnapshotFailed(String group, long term, String node, String reason) implements ClusterEvent {}
+
+    /**
+     * This node has fetched a snapshot from another member.
+     *
+     * @param group name of the group
+     * @param term current term
+     * @param node id of this node
+     * @param index the last entry that the snapshot includes
+     */
+    record SnapshotReceived(String group, long term, String node, long index) implements ClusterEvent {}
+
+    /**
+     * The free space on the log's disk has fallen below {@code muster.disk.low-watermark}.
+     *
+     * @param group name of this node's first group
+     * @param term current term
+     * @param node id of this node
+     * @param freeBytes the free space
+     * @param totalBytes the size of the disk
+     */
+    record DiskLow(String group, long term, String node, long freeBytes, long totalBytes) implements ClusterEvent {}
+
+    /**
+     * The disk has enough free space again after {@link DiskLow}.
+     *
+     * @param group name of this node's first group
+     * @param term current term
+     * @param node id of this node
+     * @param freeBytes the free space
+     * @param totalBytes the size of the disk
+     */
+    record DiskRecovered(String group, long term, String node, long freeBytes, long totalBytes)
+            implements ClusterEvent {}
+
+    /**
+     * An event of the application, from {@link Administration#publishEvent}.
+     *
+     * @param group name of this node's first group
+     * @param term current term
+     * @param node id of this node
+     * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores
+     * @param fields at most 32 details, with at most 4,096 characters in all
+     */
+    record Custom(String group, long term, String node, String name, Map<String, String> fields)
+            implements ClusterEvent {
+        /** Checks the limits and copies the fields. */
+        public Custom {
+            if (!name.matches("[\\w.-]{1,64}")) {
+                throw new IllegalArgumentException(
+                        "the name of an event needs 1 to 64 ASCII letters, digits, dots, hyphens or underscores");
+            }
+            fields = Collections.unmodifiableMap(new TreeMap<>(fields));
+            long characters = 0;
+            for (Map.Entry<String, String> field : fields.entrySet()) {
+                String value = Objects.requireNonNull(field.getValue(), () -> "the field " + field.getKey());
+                characters += field.getKey().length() + (long) value.length();
+            }
+            if (fields.size() > 32 || characters > 4096) {
+                throw new IllegalArgumentException("the event '" + name + "' has " + fields.size() + " fields with "
+                        + characters + " characters: use at most 32 with 4096");
+            }
+        }
+    }
 
     /**
      * This node has stopped applying at an entry that it must not skip.

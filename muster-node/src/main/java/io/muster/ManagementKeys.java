@@ -1,11 +1,12 @@
 package io.muster;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The part of {@link ConfigKeys} that configures the management API, scheduled backups and restores. */
+/** The part of {@link ConfigKeys} that configures the management API, alerts, backups and restores. */
 final class ManagementKeys {
     private static final int TOKEN_CHARS_MIN = 32;
 
@@ -33,6 +34,56 @@ final class ManagementKeys {
                     "muster.management.changes-per-minute",
                     "120",
                     "Maximum rate of changes through the management API of one node."),
+            range(
+                    "muster.management.reads-per-minute",
+                    1_000_000,
+                    "Maximum rate of reads through the management API of one node; 0 for no limit."),
+            text(
+                    "muster.management.tokens-file",
+                    ConfigKeys.Type.PATH,
+                    "File of [tokens and revocations](management.md#a-tokens-file), reloaded without a restart."),
+            text(
+                    "muster.management.jwt.keys",
+                    ConfigKeys.Type.PATH,
+                    "PEM, JWKS or secrets file that verifies [management JWTs](management.md#json-web-tokens)."),
+            text(
+                    "muster.management.jwt.issuer",
+                    ConfigKeys.Type.TEXT,
+                    "Accepted issuers of those tokens, separated by commas. Any if unset."),
+            text(
+                    "muster.management.jwt.audience",
+                    ConfigKeys.Type.TEXT,
+                    "Accepted audiences of those tokens, separated by commas. Required with the keys."),
+            text(
+                    "muster.management.jwt.roles-claim",
+                    "groups",
+                    "Claim with the roles. Join the names of nested claims with dots."),
+            duration("muster.management.jwt.max-lifetime", "24h", "Longest accepted lifetime of those tokens."),
+            text(
+                    "muster.alerts.webhook-url",
+                    ConfigKeys.Type.TEXT,
+                    "HTTP or HTTPS address to which this node posts [alerts](operations.md#alerts)."),
+            text("muster.alerts.webhook-token", ConfigKeys.Type.TEXT, "Bearer token for that address."),
+            new ConfigKeys.Key(
+                    "muster.alerts.events",
+                    ConfigKeys.Type.TEXT,
+                    0,
+                    0,
+                    List.of(),
+                    ConfigKeys.Default.computed("failures"),
+                    "Types of the events that are alerts, separated by commas."),
+            number("muster.alerts.attempts", "10", "Attempts to post an alert before it is dropped."),
+            range(
+                    "muster.snapshot.compression",
+                    9,
+                    "Level at which this node [compresses its snapshot files](operations.md#compressing-snapshots):"
+                            + " 0 for none, 1 (fastest) to 9 (smallest)."),
+            range("muster.backup.compression", 9, "The same for the backups that this node writes."),
+            text(
+                    "muster.backup.key-file",
+                    ConfigKeys.Type.PATH,
+                    "File of the keys that [encrypt and decrypt backups](backup.md#compression-and-encryption)."),
+            duration("muster.backup.target-timeout", "1h", "Time for a `BackupTarget` to store one backup."),
             CRON,
             DIRECTORY,
             number("muster.backup.keep", "7", "Number of backups that remain in the directory."),
@@ -46,6 +97,21 @@ final class ManagementKeys {
 
     private static ConfigKeys.Key text(String name, ConfigKeys.Type type, String meaning) {
         return new ConfigKeys.Key(name, type, 0, 0, List.of(), ConfigKeys.Default.computed("none"), meaning);
+    }
+
+    private static ConfigKeys.Key text(String name, String unset, String meaning) {
+        return new ConfigKeys.Key(name, ConfigKeys.Type.TEXT, 0, 0, List.of(), ConfigKeys.Default.of(unset), meaning);
+    }
+
+    private static ConfigKeys.Key range(String name, long high, String meaning) {
+        return new ConfigKeys.Key(
+                name, ConfigKeys.Type.INTEGER, 0, high, List.of(), ConfigKeys.Default.of("0"), meaning);
+    }
+
+    private static ConfigKeys.Key duration(String name, String unset, String meaning) {
+        long year = Duration.ofDays(366).toMillis();
+        return new ConfigKeys.Key(
+                name, ConfigKeys.Type.DURATION, 1, year, List.of(), ConfigKeys.Default.of(unset), meaning);
     }
 
     private static ConfigKeys.Key number(String name, String unset, String meaning) {

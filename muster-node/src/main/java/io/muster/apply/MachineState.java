@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,7 @@ sealed interface MachineState {
                     + "; or override save and load");
         }
         try {
-            return new ByFields(state.of(machine), () -> state.digest(machine));
+            return new ByFields(state.of(machine), state, machine);
         } catch (NotEncodableException e) {
             return new None(e.getMessage() + "; or override save and load");
         }
@@ -106,11 +105,11 @@ sealed interface MachineState {
     }
 
     /** The fields are the state, as for a replicated bean. */
-    record ByFields(LiveState state, LongSupplier fields) implements MachineState {
+    record ByFields(LiveState state, ObjectState fields, Object machine) implements MachineState {
         @Override
         public long digest() {
             try {
-                return fields.getAsLong();
+                return fields.digest(machine);
             } catch (NotEncodableException e) {
                 // A cycle, for example, is the same on every replica.
                 return e.path().hashCode();

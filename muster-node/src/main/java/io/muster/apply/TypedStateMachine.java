@@ -8,6 +8,7 @@ import io.muster.CommandResult;
 import io.muster.StateMachine;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
+import io.muster.codec.Excerpt;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
@@ -266,6 +267,19 @@ public final class TypedStateMachine implements CommandHandler {
     @Override
     public long digest() {
         return machine.digest();
+    }
+
+    @Override
+    public @Nullable String showCommand(byte[] command) {
+        return Excerpt.ofCommand(commands, commands.decode(command));
+    }
+
+    @Override
+    public @Nullable String showState(String prefix, int limit) {
+        String owner = machine.getClass().getSimpleName();
+        return state instanceof MachineState.ByFields saved
+                ? Excerpt.json(new Excerpt(limit).fields(owner, saved.fields(), machine, prefix))
+                : null;
     }
 
     @Override

@@ -129,6 +129,20 @@ public final class ArgumentsCodec {
         return sensitiveFields.isEmpty() ? List.of() : JsonView.secretsOf(view -> tree(encoded, view, Masks.NONE));
     }
 
+    /** Returns an {@link Excerpt} of decoded arguments by parameter name. */
+    public Map<String, @Nullable Object> excerpt(@Nullable Object[] arguments) {
+        Excerpt excerpt = new Excerpt(Excerpt.COMMAND_ELEMENTS);
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < parameters.size(); i++) {
+            tree.put(
+                    names.get(i),
+                    annotated.get(i)
+                            ? Masks.HIDDEN
+                            : excerpt.tree(parameters.get(i).shape(), arguments[i]));
+        }
+        return tree;
+    }
+
     private Object tree(byte[] encoded, JsonView view, Masks masks) {
         @Nullable Object[] values = decode(encoded);
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();

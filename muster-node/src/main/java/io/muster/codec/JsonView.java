@@ -135,7 +135,10 @@ final class JsonView {
     private Object variant(SumShape sum, Object value, boolean hidden) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Shape<?> shape = Objects.requireNonNull(sum.variants().get(type));
-        Object body = present(shape, value, hidden);
+        return variant(type, present(shape, value, hidden));
+    }
+
+    static Object variant(Class<?> type, @Nullable Object body) {
         Map<Object, @Nullable Object> tree = new LinkedHashMap<>();
         tree.put(TYPE, type.getSimpleName());
         if (body instanceof Map<?, ?> members) {

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.Sensitive;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,10 @@ public final class StateField {
     /** The id in snapshots and digests, which a declared rename does not change. */
     String storedId() {
         return storedId;
+    }
+
+    boolean sensitive() {
+        return field.isAnnotationPresent(Sensitive.class);
     }
 
     Names owner() {

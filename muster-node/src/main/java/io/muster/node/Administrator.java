@@ -28,6 +28,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,7 @@ final class Administrator implements Administration {
     private final GroupRegistrar registrar;
     private final ShardMover mover;
     private final RemoteSnapshots snapshots;
+    private final OperationalEvents events;
 
     Administrator(NodeComponents parts, Mailbox<Request> loop, ShardMover mover, RemoteSnapshots snapshots) {
         this.mover = mover;
@@ -66,6 +68,8 @@ final class Administrator implements Administration {
         this.parts = parts;
         this.loop = loop;
         this.registrar = new GroupRegistrar(parts);
+        this.events = new OperationalEvents(parts);
+        parts.counters().observe(events);
     }
 
     @Override
@@ -80,7 +84,34 @@ final class Administrator implements Administration {
 
     @Override
     public Backup backup(OutputStream out, Duration timeout) {
-        return new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).write(out);
+        return backup(out, "", timeout);
+    }
+
+    @Override
+    public Backup backup(OutputStream out, String description, Duration timeout) {
+        return new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).write(out, description);
+    }
+
+    @Override
+    public long compact(String group, Duration timeout) {
+        BackupCall call = new BackupCall(parts, loop, timeout);
+        new OnlineBackup(call, snapshots).snapshot(group);
+        return new ReplicaInspection(call, group).compact();
+    }
+
+    @Override
+    public LogPage log(String group, long from, int limit, Duration timeout) {
+        return new ReplicaInspection(new BackupCall(parts, loop, timeout), group).log(from, limit);
+    }
+
+    @Override
+    public StateExcerpt state(String group, String prefix, int limit, Duration timeout) {
+        return new ReplicaInspection(new BackupCall(parts, loop, timeout), group).state(prefix, limit);
+    }
+
+    @Override
+    public void publishEvent(String name, Map<String, String> fields) {
+        events.custom(name, fields);
     }
 
     @Override

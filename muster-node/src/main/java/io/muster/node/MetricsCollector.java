@@ -5,10 +5,12 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.NodeContext;
+import io.muster.raft.Status;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
 import io.muster.transport.Transport;
 import io.muster.transport.TransportStats;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +47,21 @@ final class MetricsCollector {
         values.put("muster_overload_refused_total", parts.admission().refused());
         values.put("muster_groups_active", (long) parts.groups().size());
         parts.groups().forEach((name, unit) -> add(values, name, unit));
+        addPeerLag(values);
         return values;
+    }
+
+    /** One series for each peer, because a node may lead thousands of groups. */
+    private void addPeerLag(Map<String, Long> values) {
+        Map<Long, Long> lags = new HashMap<>();
+        for (Status status : parts.statuses()) {
+            status.peers().forEach(peer -> lags.merge(peer.peer(), status.last() - peer.match(), Math::max));
+        }
+        parts.knownMembers().members().forEach((key, member) -> {
+            if (!member.id().equals(parts.config().node().id())) {
+                values.put("muster_raft_peer_lag_entries{peer=\"" + member.id() + "\"}", lags.getOrDefault(key, 0L));
+            }
+        });
     }
 
     private void add(SortedMap<String, Long> values, String name, LocalGroup unit) {

@@ -9,6 +9,7 @@ import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
 import io.muster.node.storage.BackupFormat;
+import io.muster.node.storage.BackupOptions;
 import io.muster.node.storage.GroupIds;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,15 +74,19 @@ final class OnlineBackup {
         }
     }
 
-    Backup write(OutputStream out) {
+    Backup write(OutputStream out, String description) {
         LockedSection.forbid("an administration call");
+        BackupOptions options = BackupOptions.of(parts.config(), description);
         try {
             Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();
             return BackupFormat.write(
-                    out, now, parts.config().node(), List.copyOf(saved.keySet()), (part, to) -> Objects.requireNonNull(
-                                    saved.get(part))
-                            .copy(part, to));
+                    out,
+                    now,
+                    parts.config().node(),
+                    List.copyOf(saved.keySet()),
+                    options,
+                    (part, to) -> Objects.requireNonNull(saved.get(part)).copy(part, to));
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(
                     BackupException.Reason.FAILED, "the backup is incomplete: " + e + ". Discard it and try again", e);

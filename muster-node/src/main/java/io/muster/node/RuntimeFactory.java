@@ -11,6 +11,7 @@ import io.muster.log.LogFailedException;
 import io.muster.log.ReadOnlyDevice;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.storage.BackupFormat;
+import io.muster.node.storage.BackupKeys;
 import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
@@ -86,5 +87,10 @@ public final class RuntimeFactory implements NodeFactory {
     @Override
     public Backup verify(InputStream in) {
         return BackupFormat.verify(in, OutputStream.nullOutputStream());
+    }
+
+    @Override
+    public Backup verify(InputStream in, Path keyFile) {
+        return BackupFormat.verify(in, BackupKeys.read(keyFile));
     }
 }

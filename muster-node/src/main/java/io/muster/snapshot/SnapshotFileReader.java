@@ -2,6 +2,8 @@ package io.muster.snapshot;
 
 import io.muster.log.LogDevice;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Reads a snapshot from a file. */
 final class SnapshotFileReader extends SnapshotReader {
@@ -10,6 +12,9 @@ final class SnapshotFileReader extends SnapshotReader {
     private final LogDevice.File file;
     private final SnapshotHeader header;
     private final Runnable onDamage;
+
+    /** The offsets of the compressed chunks that have been found so far. */
+    private final List<Long> offsets = new ArrayList<>();
 
     /**
      * Takes over an open file and what was lent; {@link #close} closes the one and gives back the other.
@@ -28,16 +33,41 @@ final class SnapshotFileReader extends SnapshotReader {
         this.file = file;
         this.header = header;
         this.onDamage = onDamage;
+        offsets.add((long) header.bytes());
     }
 
     @Override
     protected void get(long number, ByteBuffer target) {
-        file.read(header.placeOf(number), target);
+        if (!header.compressed()) {
+            file.read(header.placeOf(number), target);
+            return;
+        }
+        while (offsets.size() <= number + 1) {
+            findNext();
+        }
+        long start = offsets.get((int) number) + Integer.BYTES;
+        byte[] packed = new byte[(int) (offsets.get((int) number + 1) - start)];
+        file.read(start, ByteBuffer.wrap(packed));
+        if (!Deflate.expand(packed, target)) {
+            throw damaged(number, "chunk " + number + " is damaged");
+        }
+    }
+
+    private void findNext() {
+        ByteBuffer prefix = ByteBuffer.allocate(Integer.BYTES);
+        file.read(offsets.getLast(), prefix);
+        int length = prefix.getInt(0);
+        if (length <= 0 || length > Deflate.bound(SnapshotHeader.SUM + header.chunkBytes())) {
+            int number = offsets.size() - 1;
+            throw damaged(number, "the length of chunk " + number + " is damaged");
+        }
+        offsets.add(offsets.getLast() + Integer.BYTES + length);
     }
 
     @Override
     protected SnapshotDamagedException damaged(long number, String what) {
-        SnapshotDamagedException damage = new SnapshotDamagedException(held.name(), header.placeOf(number), what);
+        long offset = header.compressed() ? offsets.get((int) number) : header.placeOf(number);
+        SnapshotDamagedException damage = new SnapshotDamagedException(held.name(), offset, what);
         held.damaged(damage);
         onDamage.run();
         return damage;

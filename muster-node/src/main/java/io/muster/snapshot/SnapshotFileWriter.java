@@ -17,6 +17,9 @@ final class SnapshotFileWriter extends SnapshotWriter {
     private final LogDevice.File file;
     private final SnapshotHeader header;
 
+    /** Where the next compressed chunk begins. */
+    private long end;
+
     /**
      * Takes over an open file.
      *
@@ -34,6 +37,7 @@ final class SnapshotFileWriter extends SnapshotWriter {
         this.name = name;
         this.file = file;
         this.header = header;
+        this.end = header.bytes();
     }
 
     /** Writes the header. */
@@ -62,7 +66,13 @@ final class SnapshotFileWriter extends SnapshotWriter {
 
     @Override
     protected void put(long number, ByteBuffer sealed) {
-        file.write(header.placeOf(number), sealed);
+        if (header.compressed()) {
+            byte[] packed = Deflate.compress(sealed, store.compression());
+            file.write(end, ByteBuffer.allocate(Integer.BYTES).putInt(0, packed.length), ByteBuffer.wrap(packed));
+            end += Integer.BYTES + packed.length;
+        } else {
+            file.write(header.placeOf(number), sealed);
+        }
         if ((number + 1) % CHUNKS_PER_FORCE == 0) {
             file.force();
         }
@@ -75,7 +85,8 @@ final class SnapshotFileWriter extends SnapshotWriter {
 
     @Override
     protected void publish(SnapshotContent content) {
-        file.write(header.trailerAt(content.bytes()), SnapshotHeader.trailer(header.seal(), content));
+        long at = header.compressed() ? end : header.trailerAt(content.bytes());
+        file.write(at, SnapshotHeader.trailer(header.seal(), content));
         file.force();
         file.close();
         store.publish(name, header);

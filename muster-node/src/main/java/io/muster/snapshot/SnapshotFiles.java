@@ -47,6 +47,8 @@ final class SnapshotFiles implements SnapshotStore {
     /** Names of unfinished downloads. */
     private final Map<Integer, String> parts = new ConcurrentHashMap<>();
 
+    private volatile int compression;
+
     private SnapshotFiles(LogDevice device, UUID clusterId, int chunkBytes) {
         this.device = device;
         this.clusterId = clusterId;
@@ -137,6 +139,16 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     @Override
+    public boolean compress(int level) {
+        compression = level;
+        return true;
+    }
+
+    int compression() {
+        return compression;
+    }
+
+    @Override
     public List<SnapshotMark> marks(int group) {
         return snapshots.marks(group);
     }
@@ -182,7 +194,9 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     private SnapshotWriter create(String name, int group, SnapshotMark mark, @Nullable SnapshotContent expected) {
-        SnapshotHeader header = new SnapshotHeader(clusterId, group, mark, chunkBytes);
+        // A download is not compressed, because it resumes at a fixed offset.
+        SnapshotHeader header =
+                new SnapshotHeader(clusterId, group, mark, chunkBytes, expected == null && compression > 0);
         SnapshotFileWriter writer = new SnapshotFileWriter(this, name, device.create(name, 0), header, expected);
         try {
             writer.begin();
@@ -202,7 +216,7 @@ final class SnapshotFiles implements SnapshotStore {
         }
         SnapshotContent expected = new SnapshotContent(
                 Long.parseLong(matcher.group(2), 16), Integer.parseUnsignedInt(matcher.group(3), 16));
-        SnapshotHeader header = new SnapshotHeader(clusterId, group, mark, chunkBytes);
+        SnapshotHeader header = new SnapshotHeader(clusterId, group, mark, chunkBytes, false);
         SnapshotFileWriter writer = new SnapshotFileWriter(this, name, device.open(name), header, expected);
         boolean continues = false;
         try {

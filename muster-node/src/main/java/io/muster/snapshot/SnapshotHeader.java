@@ -31,8 +31,10 @@ import java.util.zip.CRC32C;
  * <p>Every chunk except the last has {@code chunkBytes} bytes. A chunk's {@code crc} is the CRC32C of the header's crc,
  * the chunk number (8 bytes, from 0) and its content, so a misplaced chunk or one from another snapshot is detected
  * like a flipped bit.
+ *
+ * <p>A compressed file has major 2 and minor 1. Each {@code crc | chunk} is then one zlib stream behind its length (4).
  */
-record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes) {
+record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkBytes, boolean compressed) {
     /** Bytes of the checksum before each chunk. */
     static final int SUM = Integer.BYTES;
     /** Bytes behind the last chunk. */
@@ -42,6 +44,11 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
     private static final int CRC_FROM = 12;
     private static final long MAGIC = 0x4D55535452534E50L;
     private static final long END_MAGIC = 0x4D55535452454E44L;
+
+    /** The major and minor version of each kind of file. */
+    private static final int PLAIN = 0x0001_0000;
+
+    private static final int COMPRESSED = 0x0002_0001;
 
     /** Bytes before the first chunk. */
     int bytes() {
@@ -61,7 +68,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
     ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(bytes());
         mark.members().putInto(bytes.position(FIXED));
-        bytes.putLong(0, MAGIC).putShort(CRC_FROM, (short) 1);
+        bytes.putLong(0, MAGIC).putInt(CRC_FROM, compressed ? COMPRESSED : PLAIN);
         bytes.putLong(16, clusterId.getMostSignificantBits()).putLong(24, clusterId.getLeastSignificantBits());
         bytes.putInt(32, group).putInt(36, chunkBytes);
         bytes.putLong(40, mark.last().index()).putLong(48, mark.last().term());
@@ -91,9 +98,10 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
             throw new SnapshotDamagedException(name, 0, "the header is damaged");
         }
         int major = fixed.getShort(CRC_FROM);
-        if (major != 1) {
+        boolean compressed = fixed.getInt(CRC_FROM) == COMPRESSED;
+        if (major != 1 && !compressed) {
             throw new LogFailedException(
-                    name, 0, "snapshot of format " + major + ", this version reads 1: upgrade this node", null);
+                    name, 0, "snapshot of format " + major + ", this version reads 1 and 2.1: upgrade this node", null);
         }
         int chunkBytes = fixed.getInt(36);
         int membersBytes = fixed.getInt(56);
@@ -115,7 +123,7 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
         }
         UUID clusterId = new UUID(fixed.getLong(16), fixed.getLong(24));
         return new SnapshotHeader(
-                clusterId, fixed.getInt(32), new SnapshotMark(last, Payload.wrap(members)), chunkBytes);
+                clusterId, fixed.getInt(32), new SnapshotMark(last, Payload.wrap(members)), chunkBytes, compressed);
     }
 
     /** Checksum of a chunk: the first bytes of an array from an offset on. */
@@ -151,7 +159,9 @@ record SnapshotHeader(UUID clusterId, int group, SnapshotMark mark, int chunkByt
                 && trailer.getInt(8) == trailerSum(seal(), trailer);
         long bytes = trailer.getLong(16);
         // no chunk is there whose reader would notice a wrong checksum of nothing
-        boolean fits = bytes >= 0 && bytes <= at && trailerAt(bytes) == at && (bytes > 0 || trailer.getInt(12) == 0);
+        boolean fits = bytes >= 0
+                && (compressed ? bytes / chunkBytes <= at : bytes <= at && trailerAt(bytes) == at)
+                && (bytes > 0 || trailer.getInt(12) == 0);
         if (!intact || !fits) {
             throw new SnapshotDamagedException(
                     name, Math.max(0, at), "the trailer is damaged, or the file is truncated");

@@ -54,6 +54,17 @@ public interface SnapshotStore extends AutoCloseable {
     List<SnapshotMark> marks(int group);
 
     /**
+     * Asks this store to compress the snapshots that it writes from now on. Readers must still get the original
+     * content. The node calls this method at its start if {@code muster.snapshot.compression} is set.
+     *
+     * @param level 1 for the fastest compression to 9 for the smallest result
+     * @return whether this store compresses; false by default
+     */
+    default boolean compress(int level) {
+        return false;
+    }
+
+    /**
      * Returns the damage of a group's newest snapshot. An older snapshot from {@link #marks} can replace it only if the
      * log still has every later entry; the caller must check this before starting a replica.
      *

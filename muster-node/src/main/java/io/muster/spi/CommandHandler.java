@@ -215,6 +215,27 @@ public interface CommandHandler {
     }
 
     /**
+     * Shows a command to an administrator. May be called from any thread.
+     *
+     * @param command the encoded command, which this build need not support
+     * @return JSON of bounded size without sensitive values; or null to show only what {@link #describe} returns
+     */
+    default @Nullable String showCommand(byte[] command) {
+        return null;
+    }
+
+    /**
+     * Shows an excerpt of the state to an administrator. Called like a query, while no command is applied.
+     *
+     * @param prefix selects the members of the result by the beginning of their names
+     * @param limit the maximum number of elements of each collection
+     * @return a JSON object of bounded size without sensitive values; or null if the state cannot be shown
+     */
+    default @Nullable String showState(String prefix, int limit) {
+        return null;
+    }
+
+    /**
      * Returns a fingerprint of the code of this handler. Muster compares results and digests only between replicas with
      * the same fingerprint, so change it in a release that changes either.
      *

@@ -100,4 +100,15 @@ public interface NodeFactory {
     default Backup verify(InputStream in) {
         throw new UnsupportedOperationException(getClass().getName() + " reads no backups");
     }
+
+    /**
+     * Implements {@link Backup#verify(InputStream, Path)}.
+     *
+     * @param in the backup
+     * @param keyFile the file of keys
+     * @return its description
+     */
+    default Backup verify(InputStream in, Path keyFile) {
+        throw new UnsupportedOperationException(getClass().getName() + " decrypts no backups");
+    }
 }

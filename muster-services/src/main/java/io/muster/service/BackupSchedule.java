@@ -4,15 +4,19 @@ import io.muster.Backup;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.MusterException;
 import io.muster.service.schedule.Schedule;
 import java.lang.System.Logger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The schedule that the keys {@code muster.backup.*} describe. */
-record BackupSchedule(Schedule times, Path directory, int keep) {
+record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets targets) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     static Optional<BackupSchedule> of(MusterConfig config) {
@@ -23,7 +27,8 @@ record BackupSchedule(Schedule times, Path directory, int keep) {
                                 .orElseThrow()),
                         config.number(ConfigKeys.named("muster.backup.keep"))
                                 .orElseThrow()
-                                .intValue()));
+                                .intValue(),
+                        new BackupTargets(config)));
     }
 
     private static Schedule times(String cron) {
@@ -34,10 +39,30 @@ record BackupSchedule(Schedule times, Path directory, int keep) {
         }
     }
 
+    static void warnOfUnusedTarget() {
+        System.getLogger("io.muster")
+                .log(Logger.Level.WARNING, "MUSTER-0755 a BackupTarget gets no backups: set muster.backup.cron");
+    }
+
     void register(Services services) {
         services.schedules().register("muster-backup", times, run -> {
-            Path file = Backup.write(directory, keep, out -> services.backup(out, TIMEOUT));
-            System.getLogger("io.muster").log(Logger.Level.INFO, "wrote the backup " + file);
+            try {
+                write(services);
+            } catch (MusterException e) {
+                services.node().administration().publishEvent("muster.backup-failed", Map.of("code", e.code()));
+                throw e;
+            }
         });
+    }
+
+    private void write(Services services) throws InterruptedException {
+        AtomicReference<Backup> written = new AtomicReference<>();
+        Path file = Backup.write(directory, keep, out -> {
+            Backup backup = services.backup(out, TIMEOUT);
+            written.set(backup);
+            return backup;
+        });
+        System.getLogger("io.muster").log(Logger.Level.INFO, "wrote the backup " + file);
+        targets.store(services.node().host(), file, Objects.requireNonNull(written.get()));
     }
 }

@@ -12,6 +12,15 @@ import org.jspecify.annotations.Nullable;
  * nearly the same time, so they get one line when all are ready, and one when that ends. Not thread-safe.
  */
 final class EventLines {
+    /** These are routine, have a message of their own, or hold the application's text. */
+    private static final Set<Class<?>> UNLOGGED = Set.of(
+            ClusterEvent.SnapshotTaken.class,
+            ClusterEvent.SnapshotFailed.class,
+            ClusterEvent.SnapshotReceived.class,
+            ClusterEvent.DiskLow.class,
+            ClusterEvent.DiskRecovered.class,
+            ClusterEvent.Custom.class);
+
     private final Set<String> ready = new HashSet<>();
     private Set<String> services = Set.of();
 
@@ -26,6 +35,9 @@ final class EventLines {
     /** Returns the line of an event, or null if it has none. */
     @Nullable
     String of(ClusterEvent event) {
+        if (UNLOGGED.contains(event.getClass())) {
+            return null;
+        }
         if (!services.contains(event.group())) {
             return event.toString();
         }

@@ -33,6 +33,7 @@ public final class NodeMetrics {
     private final LongAccumulator pauseMax = new LongAccumulator(Math::max, 0);
 
     private volatile long diskFree = -1;
+    private volatile StorageObserver observer = StorageObserver.NONE;
 
     private final NodeTelemetry telemetry;
 
@@ -56,6 +57,15 @@ public final class NodeMetrics {
 
     public NodeTelemetry telemetry() {
         return telemetry;
+    }
+
+    /** Sets who gets the details of what these metrics only count. */
+    public void observe(StorageObserver storage) {
+        observer = storage;
+    }
+
+    public StorageObserver observer() {
+        return observer;
     }
 
     public void written() {

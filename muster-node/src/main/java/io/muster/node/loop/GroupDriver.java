@@ -165,6 +165,10 @@ public final class GroupDriver {
         return placement;
     }
 
+    public LogControl log() {
+        return new LogControl(this, groupContext.lifetime(), outlets);
+    }
+
     public int id() {
         return groupContext.id();
     }

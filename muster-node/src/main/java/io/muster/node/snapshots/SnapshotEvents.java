@@ -37,6 +37,7 @@ public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<Request> request
     public void fetched(int group, SnapshotMark mark) {
         LOG.log(Level.INFO, () -> "fetched a snapshot of group " + group + " at " + mark.last());
         node.metrics().snapshotFetched();
+        node.metrics().observer().snapshotReceived(group, mark.last().index());
         present(group, mark);
     }
 

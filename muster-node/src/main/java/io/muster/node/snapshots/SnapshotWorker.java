@@ -207,6 +207,7 @@ public final class SnapshotWorker implements Duty {
             outdo(group, mark);
             writer.commit();
             due.metrics.snapshotTaken(due.size);
+            due.metrics.observer().snapshotTaken(group, mark.last().index(), due.size);
             due.tail = mark;
             // the applier may begin the next one at once
             long retain = due.retain;
@@ -248,6 +249,7 @@ public final class SnapshotWorker implements Duty {
         due.failure = why;
         due.end();
         due.metrics.snapshotFailed();
+        due.metrics.observer().snapshotFailed(group, why);
         LOG.log(
                 Level.WARNING,
                 () -> "MUSTER-0204 no snapshot of group " + group + " at index "

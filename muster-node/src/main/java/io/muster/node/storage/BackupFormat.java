@@ -17,11 +17,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * "MUSTRBAK", version (4), time in ms (8), cluster name, node id, number of groups (4)
  * for each group: name, id (4), index (8), term (8), bytes (8)
- * for each group: the content of its snapshot
+ * in version 2: description, compression level (1), salt or the empty text
+ * for each group: the content of its snapshot; in version 2 as {@link BackupChunks}
  * SHA-256 of everything before it (32)
  * </pre>
  */
 public final class BackupFormat {
-    private static final long MAGIC = 0x4D5553545242414BL;
-    private static final int VERSION = 1;
-    private static final int GROUPS_MAX = 100_000;
-    private static final int NAME_MAX = 63;
+
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int SHA_BYTES = 32;
 
@@ -58,74 +52,65 @@ public final class BackupFormat {
 
     /** Writes a backup and returns its description. */
     public static Backup write(
-            OutputStream target, Instant time, MusterConfig.Node node, List<Backup.Part> parts, Source source)
+            OutputStream target,
+            Instant time,
+            MusterConfig.Node node,
+            List<Backup.Part> parts,
+            BackupOptions options,
+            Source source)
             throws IOException {
         MessageDigest sha = sha256();
         OutputStream buffered = new BufferedOutputStream(target, BUFFER_BYTES);
         DataOutputStream out = new DataOutputStream(new DigestOutputStream(buffered, sha));
-        out.writeLong(MAGIC);
-        out.writeInt(VERSION);
-        out.writeLong(time.toEpochMilli());
-        out.writeUTF(node.clusterName());
-        out.writeUTF(node.id());
-        out.writeInt(parts.size());
-        for (Backup.Part part : parts) {
-            out.writeUTF(part.name());
-            out.writeInt(part.id());
-            out.writeLong(part.index());
-            out.writeLong(part.term());
-            out.writeLong(part.bytes());
-        }
+        BackupManifest manifest = BackupManifest.of(time, node, parts, options);
+        out.write(manifest.encode());
+        BackupChunks chunks = manifest.chunks(options.keys());
         long bytes = (long) out.size() + SHA_BYTES;
         for (Backup.Part part : parts) {
-            source.copy(part, out);
-            bytes += part.bytes();
+            if (manifest.version() == 1) {
+                source.copy(part, out);
+                bytes += part.bytes();
+            } else {
+                BackupChunks.Encoder encoded = chunks.encoder(out);
+                source.copy(part, encoded);
+                bytes += encoded.finish();
+            }
         }
         byte[] sum = sha.digest();
         buffered.write(sum);
         buffered.flush();
-        Instant stored = Instant.ofEpochMilli(time.toEpochMilli());
-        return new Backup(
-                stored,
-                node.clusterName(),
-                node.id(),
-                parts,
-                bytes,
-                HexFormat.of().formatHex(sum));
+        return manifest.describe(bytes, sum);
     }
 
-    /** Checks a backup, and writes the bytes that it reads to {@code copy}. */
+    /** Checks a backup without decrypting it, and writes the bytes that it reads to {@code copy}. */
     public static Backup verify(InputStream in, OutputStream copy) {
-        return read(in, copy, (part, chunk, last) -> {});
+        return read(in, copy, null, (part, chunk, last) -> {});
     }
 
-    static Backup read(InputStream source, OutputStream copy, Sink sink) {
+    /** Checks a backup, and that one of the keys decrypts it if it is encrypted. */
+    public static Backup verify(InputStream in, BackupKeys keys) {
+        return read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {});
+    }
+
+    /** With null for the keys, the snapshots of an encrypted backup are skipped. */
+    static Backup read(InputStream source, OutputStream copy, @Nullable BackupKeys keys, Sink sink) {
         CopyingStream copying = new CopyingStream(source, copy);
         MessageDigest sha = sha256();
         DataInputStream in =
                 new DataInputStream(new DigestInputStream(new BufferedInputStream(copying, BUFFER_BYTES), sha));
         try {
-            require(in.readLong() == MAGIC, "it does not begin like a Muster backup (unpack it if it is compressed)");
-            int version = in.readInt();
-            require(version == VERSION, "it has format " + version + ", and this version of Muster reads " + VERSION);
-            Instant time = Instant.ofEpochMilli(in.readLong());
-            String cluster = in.readUTF();
-            String node = in.readUTF();
-            List<Backup.Part> parts = parts(in);
-            for (Backup.Part part : parts) {
-                for (long left = part.bytes(); left > 0; left -= BUFFER_BYTES) {
-                    byte[] chunk = new byte[(int) Math.min(left, BUFFER_BYTES)];
-                    in.readFully(chunk);
-                    sink.accept(part, chunk, left <= BUFFER_BYTES);
-                }
-            }
+            BackupManifest manifest = BackupManifest.read(in);
+            boolean decoded = readSnapshots(in, manifest, keys == null ? BackupKeys.NONE : keys, sink);
             byte[] computed = sha.digest();
             byte[] stored = new byte[SHA_BYTES];
             in.readFully(stored);
             require(MessageDigest.isEqual(computed, stored), "its content does not match its SHA-256");
             require(in.read() < 0, "more bytes follow its end");
-            return new Backup(
-                    time, cluster, node, parts, copying.count, HexFormat.of().formatHex(stored));
+            require(decoded || manifest.encrypted(), "a chunk cannot be decompressed");
+            if (!decoded && keys != null) {
+                throw undecryptable(keys);
+            }
+            return manifest.describe(copying.count, stored);
         } catch (EOFException e) {
             throw damaged("it ends too early, after " + copying.count + " bytes", e);
         } catch (UTFDataFormatException e) {
@@ -138,21 +123,38 @@ public final class BackupFormat {
         }
     }
 
-    private static List<Backup.Part> parts(DataInputStream in) throws IOException {
-        int count = in.readInt();
-        require(count > 0 && count <= GROUPS_MAX, "its manifest is invalid");
-        List<Backup.Part> parts = new ArrayList<>();
-        Set<Integer> ids = new HashSet<>();
-        for (int i = 0; i < count; i++) {
-            Backup.Part part = new Backup.Part(in.readUTF(), in.readInt(), in.readLong(), in.readLong(), in.readLong());
-            boolean positive = part.index() > 0 && part.term() > 0 && part.bytes() > 0;
-            require(positive && part.name().length() <= NAME_MAX && ids.add(part.id()), "its manifest is invalid");
-            parts.add(part);
+    /** Reads past a chunk that cannot be decoded, because only the checksum tells damage from a wrong key. */
+    private static boolean readSnapshots(DataInputStream in, BackupManifest manifest, BackupKeys keys, Sink sink)
+            throws IOException {
+        BackupChunks chunks = manifest.chunks(keys);
+        boolean decoded = !(manifest.encrypted() && keys.isEmpty());
+        for (Backup.Part part : manifest.parts()) {
+            for (long left = part.bytes(); left > 0; left -= BackupChunks.BYTES) {
+                int length = (int) Math.min(left, BackupChunks.BYTES);
+                int stored = manifest.version() == 1 ? length : in.readInt();
+                require(stored > 0 && stored <= BackupChunks.ENCODED_BYTES_MAX, "the length of a chunk is invalid");
+                byte[] encoded = new byte[stored];
+                in.readFully(encoded);
+                byte[] chunk = decoded ? chunks.decode(encoded, length) : null;
+                if (chunk == null) {
+                    decoded = false;
+                } else {
+                    sink.accept(part, chunk, left == length);
+                }
+            }
         }
-        return parts;
+        return decoded;
     }
 
-    private static void require(boolean holds, String otherwise) {
+    private static BackupException undecryptable(BackupKeys keys) {
+        String text = keys.isEmpty()
+                ? "the backup is encrypted: set " + BackupKeys.KEY + " to a file with its key"
+                : "no key in the key file decrypts the backup: add the key that it was written with."
+                        + " If that key is there, the backup has been altered";
+        return new BackupException(BackupException.Reason.REFUSED, text, null);
+    }
+
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw damaged(otherwise, null);
         }

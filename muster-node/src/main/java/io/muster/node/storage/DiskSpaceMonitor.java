@@ -27,6 +27,7 @@ public final class DiskSpaceMonitor {
     private final NodeHealth health;
     private final NodeMetrics metrics;
     private boolean low;
+    private boolean reportedLow;
 
     public DiskSpaceMonitor(LogDevice files, MusterConfig.Storage config, NodeHealth health, NodeMetrics metrics) {
         this.files = files;
@@ -61,6 +62,11 @@ public final class DiskSpaceMonitor {
         double percent = 100.0 * free / capacity;
         int mark = config.lowWatermark();
         low = mark > 0 && percent < (before ? mark + CLEAR : mark);
+        // An event may alert an operator, so it needs two samples that agree.
+        if (low == before && low != reportedLow) {
+            reportedLow = low;
+            metrics.observer().diskChanged(low, free, capacity);
+        }
         if (!low && !before) {
             return;
         }

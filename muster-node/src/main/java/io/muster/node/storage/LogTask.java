@@ -1,8 +1,10 @@
 package io.muster.node.storage;
 
 import io.muster.duty.Mailbox;
+import io.muster.log.LogStore;
 import io.muster.raft.Write;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,15 @@ public abstract sealed class LogTask extends Mailbox.Item {
         public Change(Runnable change, Runnable then) {
             this.change = change;
             this.then = then;
+        }
+    }
+
+    /** A read of the log for an operator. */
+    public static final class Query extends LogTask {
+        final Consumer<LogStore> query;
+
+        public Query(Consumer<LogStore> query) {
+            this.query = query;
         }
     }
 

@@ -133,6 +133,11 @@ public final class LogWriter implements Duty {
                 fetch(fetch);
                 return;
             }
+            if (first instanceof LogTask.Query task) {
+                open.removeFirst();
+                task.query.accept(log);
+                return;
+            }
             if (first instanceof LogTask.Forget gone) {
                 apart(() -> log.forget(gone.group), gone.then, nowNanos);
                 return;

@@ -255,7 +255,7 @@ public record NodeStorage(
         SnapshotStore snapshots = null;
         try {
             Optional<SnapshotStore> brought = directory.choice.storage().snapshots(owner, directory.choice.directory());
-            snapshots = brought.orElseGet(() -> snapshotFiles(owner, device));
+            snapshots = compress(brought.orElseGet(() -> snapshotFiles(owner, device)), directory.choice.config());
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
             // of all groups: one that the application has only now has no entries yet
             boolean empty = isEmpty(log);
@@ -350,6 +350,15 @@ public record NodeStorage(
                     null);
         }
         return SnapshotStore.open(device, owner.clusterId(), SnapshotStore.CHUNK_BYTES_MAX);
+    }
+
+    private static SnapshotStore compress(SnapshotStore snapshots, MusterConfig config) {
+        String key = "muster.snapshot.compression";
+        int level = config.number(ConfigKeys.named(key)).orElseThrow().intValue();
+        if (level > 0 && !snapshots.compress(level)) {
+            LOG.log(Level.WARNING, "MUSTER-0757 the custom storage ignores " + key + ": remove the key");
+        }
+        return snapshots;
     }
 
     /** Closes the snapshots, and does something else in any case. */

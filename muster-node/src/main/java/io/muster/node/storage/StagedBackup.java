@@ -74,6 +74,7 @@ public final class StagedBackup {
     private final Storage storage;
     private final Collection<Integer> groups;
     private final Source source;
+    private final BackupKeys keys;
     private final Backup backup;
 
     private record Source(Path file, boolean configured, boolean interrupted) {}
@@ -84,14 +85,16 @@ public final class StagedBackup {
             NodeEnvironment environment,
             Storage storage,
             Collection<Integer> groups,
-            Source source) {
+            Source source,
+            BackupKeys keys) {
         this.config = config;
         this.directory = directory;
         this.environment = environment;
         this.storage = storage;
         this.groups = groups;
         this.source = source;
-        this.backup = verify(source, groups);
+        this.keys = keys;
+        this.backup = verify(source, groups, keys);
     }
 
     /** Copies a backup into a directory while verifying it. A failure removes whatever was created. */
@@ -145,6 +148,8 @@ public final class StagedBackup {
      */
     public static @Nullable StagedBackup find(
             MusterConfig config, NodeEnvironment environment, Storage storage, Collection<Integer> groups) {
+        // Read at every start, so that a wrong file is noticed before the first backup.
+        BackupKeys keys = BackupKeys.of(config);
         Path directory = config.storage().dataDirectory();
         Path configured = config.text(ConfigKeys.named(KEY)).map(Path::of).orElse(null);
         if (directory == null) {
@@ -154,7 +159,7 @@ public final class StagedBackup {
             return null;
         }
         Source source = source(directory, configured, environment.device(directory), storage);
-        return source == null ? null : new StagedBackup(config, directory, environment, storage, groups, source);
+        return source == null ? null : new StagedBackup(config, directory, environment, storage, groups, source, keys);
     }
 
     private static @Nullable Source source(Path directory, @Nullable Path configured, LogDevice disk, Storage storage) {
@@ -175,11 +180,11 @@ public final class StagedBackup {
         return hasData && !interrupted ? null : new Source(configured, true, interrupted);
     }
 
-    private static Backup verify(Source source, Collection<Integer> groups) {
+    private static Backup verify(Source source, Collection<Integer> groups, BackupKeys keys) {
         String where = (source.configured ? KEY + ": " : "") + source.file;
         Backup backup;
         try (InputStream in = Files.newInputStream(source.file)) {
-            backup = BackupFormat.verify(in, OutputStream.nullOutputStream());
+            backup = BackupFormat.verify(in, keys);
         } catch (IOException e) {
             throw new BackupException(
                     BackupException.Reason.FAILED,
@@ -292,7 +297,7 @@ public final class StagedBackup {
                 SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device);
                 SnapshotSink sink = new SnapshotSink(snapshots, alone);
                 InputStream in = Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING))) {
-            Backup read = BackupFormat.read(in, OutputStream.nullOutputStream(), (part, chunk, last) -> {
+            Backup read = BackupFormat.read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {
                 sink.accept(part, chunk, last);
                 progress.run();
             });

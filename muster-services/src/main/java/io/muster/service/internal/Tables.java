@@ -78,6 +78,14 @@ public final class Tables {
         return part;
     }
 
+    /** Returns the number of rows of each table and the value of each counter. */
+    Map<String, Long> sizes() {
+        Map<String, Long> sizes = new TreeMap<>();
+        tables.forEach((name, table) -> sizes.put("rows." + name, (long) table.size()));
+        counters.forEach((name, counter) -> sizes.put("counters." + name, counter.value()));
+        return sizes;
+    }
+
     long timerCount() {
         return timers.stream().mapToLong(Timers::size).sum();
     }

@@ -1,7 +1,10 @@
 package io.muster.service.internal;
 
+import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Submits a tick on the leader of a group whenever one of its {@link Timers} is due. */
@@ -16,12 +19,20 @@ public final class TimerDriver {
     private final Runnable tick;
     private final Driver driver;
     private final Runnable unsubscribe;
+    private final LongAdder ticks;
+    private final AtomicLong pending = new AtomicLong();
+    private final AtomicLong overdueMillis = new AtomicLong();
     private long timersAtLastTick = -1;
     private @Nullable Instant dueAtLastTick;
 
     private TimerDriver(ServiceGroup<?, ?> group, Runnable tick) {
         this.group = group;
         this.tick = tick;
+        Telemetry telemetry = group.node().telemetry();
+        String label = "{group=\"" + group.group().name() + "\"}";
+        this.ticks = telemetry.counter("muster_timer_ticks_total");
+        telemetry.gauge("muster_timers_pending" + label, pending::get);
+        telemetry.gauge("muster_timers_overdue_milliseconds" + label, overdueMillis::get);
         Driver made = new Driver(group.host(), group.group().name() + "-timers");
         this.driver = made;
         this.unsubscribe = group.host()
@@ -45,20 +56,24 @@ public final class TimerDriver {
     private Duration step() {
         Instant due = group.nextTimer().orElse(null);
         if (due == null) {
+            resetGauges();
             return Driver.IDLE;
         }
         Duration wait = Duration.between(group.host().clock().instant(), due);
+        long timers = group.timerCount();
+        pending.set(timers);
+        overdueMillis.set(wait.isNegative() ? -wait.toMillis() : 0);
         if (group.leadingTerm() == 0) {
             return Waits.max(wait, WHILE_FOLLOWING);
         }
         if (wait.isPositive()) {
             return wait;
         }
-        long timers = group.timerCount();
         boolean stuck = due.equals(dueAtLastTick) && timers == timersAtLastTick;
         dueAtLastTick = due;
         timersAtLastTick = timers;
         tick.run();
+        ticks.increment();
         return stuck ? AFTER_EARLY_TICK : Duration.ZERO;
     }
 
@@ -66,5 +81,11 @@ public final class TimerDriver {
     public void stop() {
         unsubscribe.run();
         driver.stop();
+        resetGauges();
+    }
+
+    private void resetGauges() {
+        pending.set(0);
+        overdueMillis.set(0);
     }
 }

@@ -152,6 +152,16 @@ final class WatchedHandler implements CommandHandler {
     }
 
     @Override
+    public @Nullable String showCommand(byte[] command) {
+        return replica.showCommand(command);
+    }
+
+    @Override
+    public @Nullable String showState(String prefix, int limit) {
+        return replica.showState(prefix, limit);
+    }
+
+    @Override
     public String describe(byte[] command) {
         return replica.describe(command);
     }

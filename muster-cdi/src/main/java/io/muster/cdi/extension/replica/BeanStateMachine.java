@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
@@ -15,6 +16,7 @@ import io.muster.spi.StateWriter;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -192,6 +194,21 @@ public final class BeanStateMachine implements CommandHandler {
     @Override
     public String describe(byte[] command) {
         return CommandTable.name(command);
+    }
+
+    @Override
+    public @Nullable String showCommand(byte[] command) {
+        CommandTable.Call call = table.decode(command, 0);
+        return Excerpt.json(Map.of(
+                call.command().name(), call.command().method().arguments().excerpt(call.arguments())));
+    }
+
+    @Override
+    public @Nullable String showState(String prefix, int limit) {
+        Excerpt excerpt = new Excerpt(limit);
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        beans.forEach(bean -> fields.putAll(excerpt.fields(bean.name(), bean.state(), plain.of(bean), prefix)));
+        return Excerpt.json(fields);
     }
 
     @Override

@@ -135,7 +135,7 @@ final class MethodReader {
                 write.rollback(),
                 table.isUnder(method, "Timeout"),
                 takesContext,
-                codecs.arguments(parameters, names, plain(method)),
+                codecs.arguments(method, parameters, names, plain(method)),
                 codec(result, method),
                 failureCodec);
     }

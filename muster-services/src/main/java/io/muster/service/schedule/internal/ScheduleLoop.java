@@ -285,6 +285,9 @@ final class ScheduleLoop {
                     case CoordinationReply.Stale stale -> tenure.hold().close();
                     default -> {}
                 }
+                if (reply instanceof CoordinationReply.Done) {
+                    ScheduleMetrics.recorded(group.node().telemetry(), command);
+                }
                 return reply instanceof CoordinationReply.Done;
             } catch (MusterException e) {
                 if (tenure.cancelled()

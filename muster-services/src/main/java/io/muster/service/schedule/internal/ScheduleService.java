@@ -47,6 +47,7 @@ final class ScheduleService implements ClusterSchedules {
             LockService locks,
             CallContexts contexts) {
         this.group = group;
+        ScheduleMetrics.register(group.node().telemetry());
         this.state = state;
         this.locks = locks;
         this.contexts = contexts;

@@ -18,6 +18,7 @@ import io.muster.service.lock.internal.Namespace;
 import io.muster.service.lock.internal.Tenure;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.SingletonTask;
+import io.muster.spi.Telemetry;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Implements {@link ClusterSingletons}. A singleton that ends releases its lock, so another node can try next. */
 final class SingletonService implements ClusterSingletons {
@@ -38,6 +40,10 @@ final class SingletonService implements ClusterSingletons {
     private final Host host;
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
+    private final LongAdder running = new LongAdder();
+    private final LongAdder starts;
+    private final LongAdder failed;
+
     SingletonService(
             ServiceGroup<CoordinationCommand, CoordinationReply> group,
             CoordinationState state,
@@ -48,6 +54,10 @@ final class SingletonService implements ClusterSingletons {
         this.locks = locks;
         this.contexts = contexts;
         this.host = group.host();
+        Telemetry telemetry = group.node().telemetry();
+        this.starts = telemetry.counter("muster_singleton_starts_total");
+        this.failed = telemetry.counter("muster_singleton_failures_total");
+        telemetry.gauge("muster_singletons_running", running::sum);
     }
 
     private static String stored(String name) {
@@ -86,10 +96,13 @@ final class SingletonService implements ClusterSingletons {
         }
         long stableAt = Waits.deadline(host, BACKOFF_MAX);
         TaskContext context = new TaskContext(tenure);
+        starts.increment();
+        running.increment();
         Throwable failure = context.attempt(() -> contexts.inScope(() -> {
             task.run(context);
             return true;
         }));
+        running.decrement();
         if (tenure.cancelled()) {
             if (failure != null && !(failure instanceof InterruptedException)) {
                 UserFailures.log(
@@ -100,6 +113,7 @@ final class SingletonService implements ClusterSingletons {
         int before = last == null || !Waits.left(host, stableAt).isPositive() ? 0 : last.failures();
         int failures = failure == null ? 0 : before + 1;
         if (failure != null) {
+            failed.increment();
             UserFailures.log(
                     Level.WARNING,
                     "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"

@@ -202,6 +202,16 @@ public final class ChangeSource implements CommandHandler {
     }
 
     @Override
+    public @Nullable String showCommand(byte[] command) {
+        return handler.showCommand(command);
+    }
+
+    @Override
+    public @Nullable String showState(String prefix, int limit) {
+        return handler.showState(prefix, limit);
+    }
+
+    @Override
     public String describe(byte[] command) {
         return handler.describe(command);
     }

@@ -1,0 +1,64 @@
+package io.muster.node;
+
+import io.muster.ClusterEvent;
+import io.muster.node.env.StorageObserver;
+import io.muster.node.groups.LocalGroup;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** Publishes the events of the storage and of the application, which know neither group names nor terms. */
+final class OperationalEvents implements StorageObserver {
+    private final NodeComponents parts;
+    private final String node;
+
+    OperationalEvents(NodeComponents parts) {
+        this.parts = parts;
+        this.node = parts.config().node().id();
+    }
+
+    @Override
+    public void snapshotTaken(int group, long index, long bytes) {
+        publish(group, (name, term) -> new ClusterEvent.SnapshotTaken(name, term, node, index, bytes));
+    }
+
+    @Override
+    public void snapshotFailed(int group, Exception cause) {
+        // The message may quote the state, which a monitor must not see.
+        String reason =
+                "MUSTER-0204 the snapshot failed with " + cause.getClass().getName() + ": see the node's log";
+        publish(group, (name, term) -> new ClusterEvent.SnapshotFailed(name, term, node, reason));
+    }
+
+    @Override
+    public void snapshotReceived(int group, long index) {
+        publish(group, (name, term) -> new ClusterEvent.SnapshotReceived(name, term, node, index));
+    }
+
+    @Override
+    public void diskChanged(boolean low, long freeBytes, long totalBytes) {
+        publish(
+                firstGroup(),
+                (name, term) -> low
+                        ? new ClusterEvent.DiskLow(name, term, node, freeBytes, totalBytes)
+                        : new ClusterEvent.DiskRecovered(name, term, node, freeBytes, totalBytes));
+    }
+
+    void custom(String event, Map<String, String> fields) {
+        publish(firstGroup(), (name, term) -> new ClusterEvent.Custom(name, term, node, event, fields));
+    }
+
+    private int firstGroup() {
+        return parts.table().staticGroups().values().iterator().next().driver().id();
+    }
+
+    private void publish(int id, BiFunction<String, Long, ClusterEvent> event) {
+        for (LocalGroup group : parts.groups().values()) {
+            if (group.driver().id() == id) {
+                parts.events()
+                        .publish(event.apply(
+                                group.handle().name(), group.status().term()));
+                return;
+            }
+        }
+    }
+}

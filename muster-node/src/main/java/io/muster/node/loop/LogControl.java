@@ -1,0 +1,39 @@
+package io.muster.node.loop;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.log.LogStore;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.storage.LogTask;
+import io.muster.raft.SnapshotMark;
+import java.util.function.Consumer;
+
+/** Executes an operator's requests for the log of one group. */
+@ConfinedTo("loop")
+public final class LogControl {
+    private final GroupDriver driver;
+    private final GroupLifetime lifetime;
+    private final GroupOutlets outlets;
+
+    LogControl(GroupDriver driver, GroupLifetime lifetime, GroupOutlets outlets) {
+        this.driver = driver;
+        this.lifetime = lifetime;
+        this.outlets = outlets;
+    }
+
+    /** Runs a query on the log thread. */
+    public void query(Consumer<LogStore> query) {
+        outlets.log().offer(new LogTask.Query(query));
+    }
+
+    /** Releases all entries that a snapshot includes. Does nothing unless it is the replica's current snapshot. */
+    public void compact(SnapshotMark mark) {
+        long index = mark.last().index();
+        if (!lifetime.over()
+                && driver.placement().holds()
+                && driver.status().snapshot() == index
+                && driver.status().applied() >= index) {
+            driver.handle(new LoopEvent.SnapshotTaken(driver.id(), mark, 0));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.muster.node.storage;
+
+import io.muster.BackupException;
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The keys of encrypted backups. The first one encrypts, and each one decrypts. */
+public final class BackupKeys {
+    static final BackupKeys NONE = new BackupKeys(List.of());
+    static final String KEY = "muster.backup.key-file";
+    private static final int FILE_BYTES_MAX = 64 << 10;
+    private static final String HMAC = "HmacSHA256";
+
+    private final List<String> secrets;
+
+    private BackupKeys(List<String> secrets) {
+        this.secrets = secrets;
+    }
+
+    static BackupKeys of(MusterConfig config) {
+        return config.text(ConfigKeys.named(KEY))
+                .map(Path::of)
+                .map(BackupKeys::read)
+                .orElse(NONE);
+    }
+
+    /** Reads a file with one key on each line. No message contains a key. */
+    public static BackupKeys read(Path file) {
+        if (!Files.isRegularFile(file)) {
+            // The name may be a key that was given in place of its file.
+            throw refused("does not exist: give the path of a file, not its content");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8);
+            List<String> lines = text.replace("\uFEFF", "")
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                    .toList();
+            if (in.read() >= 0 || lines.isEmpty() || !lines.stream().allMatch(line -> line.matches("[!-~]{32,}"))) {
+                throw refused(file + " needs a key of at least 32 ASCII characters on each line, and at most 64 KiB:"
+                        + " create one with 'openssl rand -hex 32'");
+            }
+            return new BackupKeys(lines);
+        } catch (IOException e) {
+            throw refused("cannot be read (" + e + "): check its permissions");
+        }
+    }
+
+    private static BackupException refused(String why) {
+        return new BackupException(
+                BackupException.Reason.REFUSED, "the key file for backups (" + KEY + ") " + why, null);
+    }
+
+    boolean isEmpty() {
+        return secrets.isEmpty();
+    }
+
+    /** Derives the AES keys of one backup. Its manifest has a salt, and a changed manifest gives other keys. */
+    List<SecretKeySpec> derive(byte[] manifest) {
+        List<SecretKeySpec> keys = new ArrayList<>();
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            for (String secret : secrets) {
+                mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.US_ASCII), HMAC));
+                keys.add(new SecretKeySpec(mac.doFinal(manifest), "AES"));
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform must have " + HMAC, e);
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,29 @@
+package io.muster.node.storage;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+
+/** How one backup is written. A compression level of 0 means none. */
+public record BackupOptions(String description, int compression, BackupKeys keys) {
+    private static final int DESCRIPTION_MAX = 1000;
+
+    /** Checks the description, which appears in logs. */
+    public BackupOptions {
+        description = description.strip();
+        if (description.length() > DESCRIPTION_MAX || description.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    "the description of a backup must be one line of at most " + DESCRIPTION_MAX + " characters");
+        }
+    }
+
+    /** Returns the configured options. It reads the key file, so a new key needs no restart. */
+    public static BackupOptions of(MusterConfig config, String description) {
+        long level =
+                config.number(ConfigKeys.named("muster.backup.compression")).orElseThrow();
+        return new BackupOptions(description, (int) level, BackupKeys.of(config));
+    }
+
+    boolean isPlain() {
+        return description.isEmpty() && compression == 0 && keys.isEmpty();
+    }
+}

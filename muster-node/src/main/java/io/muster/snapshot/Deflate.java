@@ -1,0 +1,51 @@
+package io.muster.snapshot;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/** Compresses the chunks of snapshots and backups, each on its own. */
+public final class Deflate {
+    private Deflate() {}
+
+    /** Returns an upper bound of the compressed size of any chunk with a length. */
+    public static int bound(int length) {
+        return length + length / 4 + 128;
+    }
+
+    /** Compresses the remaining bytes of a buffer at a level from 1 to 9. */
+    public static byte[] compress(ByteBuffer chunk, int level) {
+        Deflater deflater = new Deflater(level);
+        try {
+            byte[] packed = new byte[bound(chunk.remaining())];
+            deflater.setInput(chunk);
+            deflater.finish();
+            int length = deflater.deflate(packed);
+            if (!deflater.finished()) {
+                throw new IllegalStateException("a compressed chunk exceeds " + packed.length + " bytes");
+            }
+            return Arrays.copyOf(packed, length);
+        } finally {
+            deflater.end();
+        }
+    }
+
+    /** Fills a buffer from untrusted bytes, and returns false unless they are a chunk of exactly that size. */
+    public static boolean expand(byte[] packed, ByteBuffer target) {
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(packed);
+            inflater.inflate(target);
+            return !target.hasRemaining()
+                    && inflater.inflate(new byte[1]) == 0
+                    && inflater.finished()
+                    && inflater.getRemaining() == 0;
+        } catch (DataFormatException e) {
+            return false;
+        } finally {
+            inflater.end();
+        }
+    }
+}

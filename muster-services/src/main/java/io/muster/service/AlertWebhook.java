@@ -1,0 +1,182 @@
+package io.muster.service;
+
+import io.muster.ClusterEvent;
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.EventFilter;
+import io.muster.service.internal.json.Json;
+import java.lang.System.Logger.Level;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Posts selected events of a node in batches. It has its own thread, and a listener that only fills a queue. */
+final class AlertWebhook {
+    static final int QUEUE = 1024;
+    private static final int BATCH = 100;
+    private static final int PAUSE_UNITS_MAX = 60;
+    private static final int TIMEOUT_UNITS = 10;
+    private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
+    private static final String EVENTS = "muster.alerts.events";
+    private static final String DEFAULT_EVENTS = "QuorumLost, QuorumRegained, MemberSuspected, StorageFailed,"
+            + " ApplyHalted, Diverged, SnapshotFailed, DiskLow, DiskRecovered, Custom";
+
+    private record Alert(Instant time, String type, String summary, Map<String, @Nullable Object> fields) {}
+
+    private final WebhookEndpoint endpoint;
+    private final MusterConfig.Node identity;
+    private final EventFilter filter;
+    private final long attempts;
+    private final Duration unit;
+    private final BlockingQueue<Alert> queue = new ArrayBlockingQueue<>(QUEUE);
+    private final AtomicLong missed = new AtomicLong();
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private volatile @Nullable Thread sender;
+
+    private AlertWebhook(WebhookEndpoint endpoint, MusterConfig config, Duration unit) {
+        this.endpoint = endpoint;
+        this.identity = config.node();
+        this.unit = unit;
+        this.attempts =
+                config.number(ConfigKeys.named("muster.alerts.attempts")).orElseThrow();
+        try {
+            this.filter = new EventFilter(config.text(ConfigKeys.named(EVENTS)).orElse(DEFAULT_EVENTS));
+        } catch (IllegalArgumentException e) {
+            throw WebhookEndpoint.rejected(EVENTS, String.valueOf(e.getMessage()));
+        }
+    }
+
+    static Optional<AlertWebhook> of(MusterConfig config) {
+        return of(config, Duration.ofSeconds(1));
+    }
+
+    /** All pauses and timeouts are multiples of the unit. */
+    static Optional<AlertWebhook> of(MusterConfig config, Duration unit) {
+        return WebhookEndpoint.of(config).map(endpoint -> new AlertWebhook(endpoint, config, unit));
+    }
+
+    void start(MusterNode node) {
+        LongAdder sent = node.telemetry().counter("muster_alerts_total{outcome=\"sent\"}");
+        LongAdder dropped = node.telemetry().counter("muster_alerts_total{outcome=\"dropped\"}");
+        IntConsumer onDrop = count -> {
+            dropped.add(count);
+            missed.addAndGet(count);
+        };
+        node.listen(event -> offer(event, node.host().clock().instant(), onDrop));
+        // Not a thread of the host: it waits for a real socket, which a simulated task must not do.
+        sender = Thread.ofPlatform().daemon().name("muster-alerts").start(() -> run(sent, onDrop));
+    }
+
+    private void offer(ClusterEvent event, Instant time, IntConsumer onDrop) {
+        String type = event.getClass().getSimpleName();
+        Map<String, @Nullable Object> fields = Json.fields((Record) event);
+        if (!isStopping() && filter.accepts(type, fields)) {
+            String summary = event instanceof ClusterEvent.Custom custom ? custom.name() : type + " " + event.node();
+            while (!queue.offer(new Alert(time, type, summary, fields))) {
+                onDrop.accept(queue.poll() == null ? 0 : 1);
+            }
+        }
+    }
+
+    private void run(LongAdder sent, IntConsumer onDrop) {
+        HttpClient http = WebhookEndpoint.newClient();
+        try {
+            // The pause gathers the events that all groups have at the same moment.
+            while (!pause(1) || !queue.isEmpty()) {
+                List<Alert> batch = new ArrayList<>();
+                if (queue.drainTo(batch, BATCH) == 0) {
+                    continue;
+                }
+                long reported = missed.get();
+                if (deliver(http, body(batch, reported))) {
+                    missed.addAndGet(-reported);
+                    sent.add(batch.size());
+                } else {
+                    onDrop.accept(batch.size());
+                }
+            }
+        } catch (InterruptedException e) {
+            Driver.LOG.log(Level.WARNING, "MUSTER-0779 the node has stopped before the webhook took its last alerts");
+        } finally {
+            http.shutdownNow();
+        }
+    }
+
+    private boolean deliver(HttpClient http, String body) throws InterruptedException {
+        long units = 1;
+        for (int attempt = 1; ; attempt++) {
+            WebhookEndpoint.Failure failure = endpoint.post(http, body, unit.multipliedBy(TIMEOUT_UNITS));
+            if (failure == null) {
+                return true;
+            }
+            boolean last = !failure.retryable() || attempt >= attempts || isStopping();
+            if (last || attempt == 1) {
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0779 the webhook at " + failure.text() + "; the alerts are "
+                                + (last ? "dropped" : "sent again") + ". Check the receiver and muster.alerts.*");
+            }
+            if (last) {
+                return false;
+            }
+            pause(units);
+            units = Math.min(2 * units, PAUSE_UNITS_MAX);
+        }
+    }
+
+    private String body(List<Alert> batch, long lost) {
+        String summary = batch.stream().map(Alert::summary).distinct().collect(Collectors.joining(", "));
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("id", UUID.randomUUID());
+        body.put("text", "Node " + identity.id() + " of cluster " + identity.clusterName() + " reports: " + summary);
+        body.put("cluster", identity.clusterName());
+        body.put("node", identity.id());
+        body.put("missed", lost);
+        body.put(
+                "events",
+                batch.stream()
+                        .map(alert -> Map.of("time", alert.time(), "type", alert.type(), "fields", alert.fields()))
+                        .toList());
+        return Json.write(body);
+    }
+
+    /** Returns true, and early, if the node stops. */
+    private boolean pause(long units) throws InterruptedException {
+        return stopping.await(unit.toNanos() * units, TimeUnit.NANOSECONDS);
+    }
+
+    private boolean isStopping() {
+        return stopping.getCount() == 0;
+    }
+
+    /** Gives the waiting alerts one short attempt, because they may tell why the node stops. */
+    void stop() {
+        stopping.countDown();
+        Thread thread = sender;
+        if (thread != null) {
+            try {
+                thread.join(LAST_ATTEMPT);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            thread.interrupt();
+        }
+    }
+}
