@@ -98,9 +98,11 @@
   <subpackage name="auth">
     <allow class="io.muster.codec.JsonText"/>
     <allow pkg="io.muster.spi"/>
+    <allow pkg="io.muster.(duty|raft|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="transport">
+    <allow pkg="io.muster.spi.PeerAuthenticator"/>
     <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|tls|auth|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>

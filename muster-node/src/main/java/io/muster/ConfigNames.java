@@ -26,6 +26,8 @@ final class ConfigNames {
             ConfigKeys.PEERS,
             ConfigKeys.DISCOVERY_DNS,
             ConfigKeys.DISCOVERY_FILE,
+            DiscoveryKeys.SRV,
+            DiscoveryKeys.MULTICAST,
             MembershipKeys.BOOTSTRAP_JOIN,
             StorageKeys.DATA_DIR);
 
@@ -113,7 +115,7 @@ final class ConfigNames {
         if (near != null && (bare.equals(variable(near)) || values.lookup(near.name()) != null)) {
             return null;
         }
-        if (near != null && SecurityKeys.ALL.contains(near)) {
+        if (near != null && SecurityKeys.ALL.contains(near) && !DiscoveryKeys.ALL.contains(near)) {
             return near;
         }
         String corrected = words.stream().map(ConfigNames::corrected).collect(Collectors.joining());

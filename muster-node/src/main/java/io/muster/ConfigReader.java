@@ -101,12 +101,10 @@ final class ConfigReader {
                     1502, ConfigKeys.DISCOVERY_DNS, "'" + ConfigText.shown(dns) + "' is not a DNS name: give one name");
         }
         Path file = paths.discoveryFile();
-        if (dns != null && file != null) {
-            values.error(1509, ConfigKeys.DISCOVERY_FILE, "muster.discovery.dns is also set: choose one of them");
-        }
-        boolean alone = dns == null && file == null;
+        boolean other = DiscoveryKeys.read(values);
+        boolean alone = dns == null && file == null && !other;
         long expect = values.integer(ConfigKeys.BOOTSTRAP_EXPECT, list.isEmpty() ? (alone ? 1 : 0) : list.size());
-        return new MusterConfig.Peers(list, dns, file, values.duration(ConfigKeys.DISCOVERY_POLL), (int) expect);
+        return new MusterConfig.Peers(list, dns, file, values.duration(ConfigKeys.DISCOVERY_POLL), (int) expect, other);
     }
 
     private MusterConfig.Node node(Preset preset, MusterConfig.Peers peers, @Nullable Path directory) {

@@ -80,7 +80,12 @@ final class ConfigRules {
         if (!config.peers().single() || values.set(ConfigKeys.BOOTSTRAP_EXPECT) != null) {
             return;
         }
-        for (ConfigKeys.Key key : List.of(ConfigKeys.PEERS, ConfigKeys.DISCOVERY_DNS, ConfigKeys.DISCOVERY_FILE)) {
+        for (ConfigKeys.Key key : List.of(
+                ConfigKeys.PEERS,
+                ConfigKeys.DISCOVERY_DNS,
+                ConfigKeys.DISCOVERY_FILE,
+                DiscoveryKeys.SRV,
+                DiscoveryKeys.MULTICAST)) {
             if (values.faulty(key) || (!values.empty(key) && values.set(key) == null)) {
                 continue;
             }

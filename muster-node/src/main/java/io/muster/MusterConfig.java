@@ -172,16 +172,36 @@ public record MusterConfig(
      * @param discoveryFile the file with peer addresses, or null
      * @param pollInterval the time between discovery lookups
      * @param bootstrapExpect number of nodes to wait for before a cluster is formed, this node included; 0 if not known
+     * @param otherDiscovery whether SRV records, multicast or a {@link io.muster.spi.PeerDiscovery} supply addresses
      */
     public record Peers(
             List<Peer> list,
             @Nullable String discoveryDns,
             @Nullable Path discoveryFile,
             Duration pollInterval,
-            int bootstrapExpect) {
+            int bootstrapExpect,
+            boolean otherDiscovery) {
         /** Copies the list. */
         public Peers {
             list = List.copyOf(list);
+        }
+
+        /**
+         * Creates settings with no other discovery than a DNS name or a file.
+         *
+         * @param list the configured peers
+         * @param discoveryDns the DNS name that resolves to the peers, or null
+         * @param discoveryFile the file with peer addresses, or null
+         * @param pollInterval the time between discovery lookups
+         * @param bootstrapExpect number of nodes to wait for before a cluster is formed
+         */
+        public Peers(
+                List<Peer> list,
+                @Nullable String discoveryDns,
+                @Nullable Path discoveryFile,
+                Duration pollInterval,
+                int bootstrapExpect) {
+            this(list, discoveryDns, discoveryFile, pollInterval, bootstrapExpect, false);
         }
 
         /**
@@ -196,10 +216,10 @@ public record MusterConfig(
         /**
          * Returns whether discovery is enabled.
          *
-         * @return true if a DNS name or a file is configured
+         * @return true if any kind of discovery is configured
          */
         public boolean discovered() {
-            return discoveryDns != null || discoveryFile != null;
+            return discoveryDns != null || discoveryFile != null || otherDiscovery;
         }
     }
 

@@ -52,8 +52,12 @@ final class SecurityKeys {
                     + " keystore are used.");
     static final ConfigKeys.Key PASSWORD =
             key("muster.tls.password", ConfigKeys.Type.TEXT, "Password of the PKCS #12 files.");
-    static final List<ConfigKeys.Key> ALL =
-            List.of(SECRET, SECONDARY, SECRET_FILE, MODE, CERTIFICATE, KEY, KEYSTORE, CA, PASSWORD);
+    static final List<ConfigKeys.Key> ALL = Stream.of(
+                    List.of(SECRET, SECONDARY, SECRET_FILE, MODE, CERTIFICATE, KEY, KEYSTORE, CA, PASSWORD),
+                    TicketKeys.ALL,
+                    DiscoveryKeys.ALL)
+            .flatMap(List::stream)
+            .toList();
 
     private static final List<ConfigKeys.Key> SOURCES = List.of(SECRET, SECRET_FILE, CERTIFICATE, KEYSTORE);
     private static final int SECRET_CHARS_MIN = 32;
@@ -98,6 +102,7 @@ final class SecurityKeys {
         needs(values, KEY, CERTIFICATE);
         needs(values, CA, CERTIFICATE, KEYSTORE);
         needs(values, PASSWORD, KEYSTORE, CERTIFICATE);
+        TicketKeys.check(values);
     }
 
     /** Returns whether the node would run without TLS although no key says so. */
@@ -105,7 +110,7 @@ final class SecurityKeys {
         return !"off".equalsIgnoreCase(values.set(MODE)) && SOURCES.stream().allMatch(key -> values.set(key) == null);
     }
 
-    private static void needs(ConfigValues values, ConfigKeys.Key key, ConfigKeys.Key... oneOf) {
+    static void needs(ConfigValues values, ConfigKeys.Key key, ConfigKeys.Key... oneOf) {
         if (values.set(key) != null && Stream.of(oneOf).allMatch(other -> values.set(other) == null)) {
             values.error(
                     1509,

@@ -3,15 +3,20 @@ package io.muster.discovery;
 import io.muster.transport.Lookup;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Resolver;
+import io.muster.wire.LinkFrames;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Periodically discovers peer addresses from a DNS name ({@code muster.discovery.dns}) or a file
- * ({@code muster.discovery.file}). The addresses have no node ids; the handshake identifies each node, including this
+ * Periodically discovers peer addresses from a
+ * {@link DiscoverySource}. The addresses have no node ids; the handshake identifies each node, including this
  * one.
  *
  * <p>Addresses are only hints. If a lookup fails or returns nothing, the known addresses are kept. One thread owns an
@@ -31,10 +36,12 @@ public final class Discovery {
     private @Nullable Lookup<PeerAddress> lookup;
     private boolean asked;
     private long askAt;
-    private List<PeerAddress> known = List.of();
+    private final LongAdder lookups = new LongAdder();
+    private final LongAdder failures = new LongAdder();
+    private volatile List<PeerAddress> known = List.of();
     private String failure = "";
 
-    private Discovery(String name, Lookup.Question<PeerAddress> question, Duration pause, Runnable whenAnswered) {
+    Discovery(String name, Lookup.Question<PeerAddress> question, Duration pause, Runnable whenAnswered) {
         if (pause.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("muster.discovery.poll-interval: " + pause + " is not positive");
         }
@@ -86,6 +93,7 @@ public final class Discovery {
     public @Nullable List<PeerAddress> poll(long nowNanos) {
         if (lookup == null && (!asked || nowNanos - askAt >= 0)) {
             asked = true;
+            lookups.increment();
             askAt = nowNanos + pauseNanos;
             lookup = Lookup.start(name, question, whenAnswered);
         }
@@ -95,6 +103,16 @@ public final class Discovery {
             return null;
         }
         lookup = null;
+        if (!running.failure().isEmpty()) {
+            failures.increment();
+            if (failure.isEmpty()) {
+                System.getLogger("io.muster.discovery")
+                        .log(
+                                Level.WARNING,
+                                "MUSTER-0730 discovery failed, and the known addresses stay in use: "
+                                        + LinkFrames.printable(running.failure()));
+            }
+        }
         failure = running.failure();
         // in a fixed order, since resolvers turn their answers round from one question to the next
         List<PeerAddress> next =
@@ -132,5 +150,16 @@ public final class Discovery {
      */
     public String failure() {
         return failure;
+    }
+
+    /** Returns the metrics by name, which any thread may read. */
+    public Map<String, LongSupplier> gauges() {
+        return Map.of(
+                "muster_discovery_addresses",
+                () -> known.size(),
+                "muster_discovery_lookups_total",
+                lookups::sum,
+                "muster_discovery_failures_total",
+                failures::sum);
     }
 }

@@ -40,7 +40,7 @@ final class PeerFile {
             for (String word : line.replaceFirst("#.*", "").split(",", -1)) {
                 String peer = word.strip();
                 if (!peer.isEmpty()) {
-                    all.add(address(file, number, peer));
+                    all.add(address(file + ", line " + number, peer));
                 }
             }
         }
@@ -50,11 +50,11 @@ final class PeerFile {
         return all;
     }
 
-    private static PeerAddress address(Path file, int line, String peer) throws IOException {
+    static PeerAddress address(String where, String peer) throws IOException {
         PeerAddress address =
                 PeerAddress.parse("", peer.substring(peer.indexOf('=') + 1).strip());
         if (address == null || address.host().chars().anyMatch(Character::isWhitespace)) {
-            throw new IOException(file + ", line " + line + ": '" + peer + "' is not an address: use host:port");
+            throw new IOException(where + ": '" + peer + "' is not an address: use host:port");
         }
         return address;
     }

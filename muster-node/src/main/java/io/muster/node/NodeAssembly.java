@@ -62,6 +62,7 @@ import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.node.storage.OrphanedGroups;
 import io.muster.node.storage.StagedBackup;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.spi.Telemetry;
@@ -127,6 +128,17 @@ public final class NodeAssembly {
             long schema,
             NodeEnvironment environment,
             Storage kept) {
+        this(config, handlers, kinds, schema, environment, kept, PeerExtensions.NONE);
+    }
+
+    NodeAssembly(
+            MusterConfig config,
+            Map<String, CommandHandler> handlers,
+            Map<String, Supplier<CommandHandler>> kinds,
+            long schema,
+            NodeEnvironment environment,
+            Storage kept,
+            PeerExtensions peers) {
         this.config = config;
         this.metrics = new NodeMetrics(config);
         this.handlers = new LinkedHashMap<>(handlers);
@@ -138,7 +150,7 @@ public final class NodeAssembly {
         this.environment = environment;
         this.kept = kept;
         this.random = environment.random();
-        this.network = new NodeNetwork(config, schema, environment, random);
+        this.network = new NodeNetwork(config, schema, environment, random, peers, container);
         this.events = new EventHub(environment, container);
         this.classLoader = Thread.currentThread().getContextClassLoader();
         this.host = new NodeHost(environment, classLoader, container, () -> LockedSection.forbid("a wait"));
@@ -150,6 +162,10 @@ public final class NodeAssembly {
 
     MusterConfig config() {
         return config;
+    }
+
+    NodeNetwork network() {
+        return network;
     }
 
     Host host() {
@@ -386,7 +402,8 @@ public final class NodeAssembly {
                 requests,
                 new MetricsCollector(parts, transport, context, network),
                 host,
-                directory);
+                directory,
+                network);
         loop.requests().offer(new Request.Run(() -> first.accept(node)));
         launch(threads, knownMembers, storage);
         return node;
@@ -400,7 +417,7 @@ public final class NodeAssembly {
     }
 
     private void launch(NodeThreads threads, KnownMembers knownMembers, NodeStorage storage) {
-        warnAboutPeers(knownMembers);
+        network.warnAboutPeers(names(knownMembers));
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);
@@ -462,28 +479,6 @@ public final class NodeAssembly {
                         .toList(),
                 environment.worker(keeper, keeper.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
                 environment.worker(snapshotWorker, snapshotWorker.bell(), e -> life.fail(NodeHealth.Part.LOG, e)));
-    }
-
-    /**
-     * A later edit of the peer list gives addresses; who votes does not change by it, and whoever edits it must know.
-     */
-    private void warnAboutPeers(KnownMembers knownMembers) {
-        TreeSet<String> named = new TreeSet<>();
-        for (MusterConfig.Peer peer : config.peers().list()) {
-            String id = peer.id();
-            if (id != null) {
-                named.add(id);
-            }
-        }
-        named.add(config.node().id());
-        TreeSet<String> members = new TreeSet<>(names(knownMembers));
-        boolean names = config.peers().list().stream().anyMatch(peer -> peer.id() != null);
-        if (names && !members.isEmpty() && !named.equals(members)) {
-            LOG.log(
-                    Level.WARNING,
-                    () -> "MUSTER-0602 muster.peers names " + named + ", but the members of this cluster are " + members
-                            + ": the list only gives addresses, it never changes who is a member");
-        }
     }
 
     private static List<String> names(KnownMembers knownMembers) {

@@ -4,9 +4,15 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.apply.Envelope;
+import io.muster.auth.JwtException;
+import io.muster.auth.PeerAuthentication;
 import io.muster.discovery.Discovery;
+import io.muster.discovery.DiscoverySource;
+import io.muster.node.env.ContainerContext;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
+import io.muster.spi.PeerAuthenticator;
+import io.muster.spi.PeerExtensions;
 import io.muster.tls.TransportSecurity;
 import io.muster.transport.CannotListenException;
 import io.muster.transport.HandshakePolicy;
@@ -17,12 +23,17 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.ClusterId;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the transports and the peer discovery of a node, both while it bootstraps and when it runs. */
@@ -32,22 +43,71 @@ final class NodeNetwork {
     private final NodeEnvironment environment;
     private final RandomGenerator random;
     private final @Nullable TransportSecurity security;
+    private final @Nullable PeerAuthentication authentication;
+    private final DiscoverySource source;
+    private @Nullable Discovery discovery;
 
-    NodeNetwork(MusterConfig config, long schema, NodeEnvironment environment, RandomGenerator random) {
+    NodeNetwork(
+            MusterConfig config,
+            long schema,
+            NodeEnvironment environment,
+            RandomGenerator random,
+            PeerExtensions peers,
+            ContainerContext container) {
         this.config = config;
         this.schema = schema;
         this.environment = environment;
         this.random = random;
         this.security = TransportSecurity.of(config);
+        ClassLoader application = Thread.currentThread().getContextClassLoader();
+        Executor context = task -> {
+            Thread.currentThread().setContextClassLoader(application);
+            container.run(task);
+        };
+        this.source = new DiscoverySource(config, peers.discovery(), context);
+        this.authentication = authentication(peers.authenticators(), context);
         String warning = warning();
         if (warning != null) {
             System.getLogger(NodeLogger.NAME).log(Level.WARNING, warning);
         }
+        if (authentication != null) {
+            authentication.awaitOwnClaims(environment::nanoTime);
+        }
+    }
+
+    private @Nullable PeerAuthentication authentication(List<PeerAuthenticator> custom, Executor context) {
+        if (!PeerAuthentication.isEnabled(config, custom)) {
+            return null;
+        }
+        if (security == null) {
+            throw new DeploymentRejectedException(List.of("MUSTER-0724 tickets are sent only inside TLS: set"
+                    + " muster.auth.secret or a certificate, or muster.auth.tickets=off to run without tickets"));
+        }
+        security.announceTickets();
+        try {
+            return new PeerAuthentication(config, custom, InstantSource.system(), context, environment.nanoTime());
+        } catch (JwtException e) {
+            throw new DeploymentRejectedException(List.of("MUSTER-0724 " + e.getMessage()));
+        }
+    }
+
+    Map<String, List<String>> claims(String nodeId) {
+        return authentication == null ? Map.of() : authentication.claims(nodeId);
     }
 
     /** Returns what an operator should know about the security of connections, or null if there is nothing. */
     @Nullable
     String warning() {
+        String tls = tlsWarning();
+        if (authentication == null) {
+            return tls;
+        }
+        String all =
+                Stream.concat(Stream.ofNullable(tls), authentication.warnings()).collect(Collectors.joining(". "));
+        return all.isEmpty() ? null : all;
+    }
+
+    private @Nullable String tlsWarning() {
         if (security == null) {
             return config.preset() != Preset.PRODUCTION
                     ? null
@@ -63,7 +123,7 @@ final class NodeNetwork {
                         + (credentials == null ? "" : ". " + credentials);
     }
 
-    /** Returns the metrics of the credentials, by name. */
+    /** Returns the metrics of the credentials, the tickets and the latest discovery, by name. */
     Map<String, LongSupplier> gauges() {
         TransportSecurity tls = security;
         Map<String, LongSupplier> gauges = new TreeMap<>();
@@ -74,6 +134,12 @@ final class NodeNetwork {
                 gauges.put("muster_tls_certificate_expiry_seconds", () -> tls.secondsUntilExpiry()
                         .orElseThrow());
             }
+        }
+        if (authentication != null) {
+            gauges.putAll(authentication.gauges());
+        }
+        if (discovery != null) {
+            gauges.putAll(discovery.gauges());
         }
         return gauges;
     }
@@ -100,10 +166,13 @@ final class NodeNetwork {
                 limits.connections(),
                 LinkBounds.DEFAULT.greeting(),
                 LinkBounds.DEFAULT.greetingPerAddress());
+        // The authenticators of the two sides each get the same time again.
+        Duration handshake = limits.handshakeTimeout().multipliedBy(authentication == null ? 1 : 3);
         LinkTiming timing = LinkTiming.of(
-                config.timing().heartbeatInterval(), config.timing().electionTimeout(), limits.handshakeTimeout());
+                config.timing().heartbeatInterval(), config.timing().electionTimeout(), handshake);
         try {
-            return environment.transport(new TransportConfig(node.host(), port, self, timing, bounds, door, security));
+            return environment.transport(
+                    new TransportConfig(node.host(), port, self, timing, bounds, door, security, authentication));
         } catch (CannotListenException e) {
             DeploymentRejectedException said = new DeploymentRejectedException(List.of(String.valueOf(e.getMessage())));
             said.initCause(e);
@@ -114,17 +183,36 @@ final class NodeNetwork {
     /** Returns the source of further peer addresses, or null if none is configured. */
     @Nullable
     Discovery discovery(Transport transport) {
-        MusterConfig.Peers peers = config.peers();
-        String name = peers.discoveryDns();
-        Path file = peers.discoveryFile();
-        int port = config.node().port();
-        if (file != null) {
-            return Discovery.inFile(file, peers.pollInterval(), transport::wakeup);
+        discovery = source.open(environment.resolver(), transport::wakeup);
+        return discovery;
+    }
+
+    /** Ends discovery. Each transport is closed by the thread that polls it. */
+    void close() {
+        source.close();
+    }
+
+    /**
+     * A later edit of the peer list gives addresses; who votes does not change by it, and whoever edits it must know.
+     */
+    void warnAboutPeers(List<String> memberIds) {
+        TreeSet<String> named = new TreeSet<>();
+        for (MusterConfig.Peer peer : config.peers().list()) {
+            String id = peer.id();
+            if (id != null) {
+                named.add(id);
+            }
         }
-        // A port that the system chose says nothing about the ports of peers.
-        return name == null || port == 0
-                ? null
-                : Discovery.byName(name, port, peers.pollInterval(), environment.resolver(), transport::wakeup);
+        named.add(config.node().id());
+        TreeSet<String> members = new TreeSet<>(memberIds);
+        boolean names = config.peers().list().stream().anyMatch(peer -> peer.id() != null);
+        if (names && !members.isEmpty() && !named.equals(members)) {
+            System.getLogger(NodeLogger.NAME)
+                    .log(
+                            Level.WARNING,
+                            () -> "MUSTER-0602 muster.peers names " + named + ", but the members of this cluster are "
+                                    + members + ": the list only gives addresses, it never changes who is a member");
+        }
     }
 
     private int entryBytes() {

@@ -31,6 +31,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,7 @@ final class NodeRuntime implements RunningNode {
     private final NodeHealth health;
     private final StoppingPeers stoppingPeers;
     private final Host host;
+    private final NodeNetwork network;
     private final Administration administration;
     private final AtomicBoolean closing = new AtomicBoolean();
 
@@ -64,7 +66,9 @@ final class NodeRuntime implements RunningNode {
             Requests requests,
             MetricsCollector metrics,
             Host host,
-            @Nullable ShardDirectory directory) {
+            @Nullable ShardDirectory directory,
+            NodeNetwork network) {
+        this.network = network;
         this.requests = requests;
         this.host = host;
         this.parts = parts;
@@ -82,6 +86,11 @@ final class NodeRuntime implements RunningNode {
     @Override
     public String id() {
         return parts.config().node().id();
+    }
+
+    @Override
+    public Map<String, List<String>> claims(String nodeId) {
+        return network.claims(nodeId);
     }
 
     @Override
@@ -196,6 +205,7 @@ final class NodeRuntime implements RunningNode {
             await(this::busy, drained);
         }
         stopThreads(deadline);
+        network.close();
         health.stopped();
         parts.groups().values().forEach(unit -> unit.watches().close(health.refusal(null)));
         LOG.log(Level.INFO, () -> "node " + id() + " has stopped");

@@ -33,6 +33,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -223,6 +224,11 @@ final class StartingNode implements RunningNode {
     }
 
     @Override
+    public Map<String, List<String>> claims(String nodeId) {
+        return assembly.network().claims(nodeId);
+    }
+
+    @Override
     public Telemetry telemetry() {
         return assembly.telemetry();
     }
@@ -257,6 +263,7 @@ final class StartingNode implements RunningNode {
         if (node != null) {
             node.close();
         } else {
+            assembly.network().close();
             watches().forEach(each -> each.close(notReady(null)));
         }
     }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsSession {
     static final String PROTOCOL = "TLSv1.3";
+    static final String TICKETS = "muster-tickets/1";
 
     private static final int HANDSHAKE_BYTES_MAX = 64 << 10;
     private static final int RECORD_HEADER_BYTES = 5;
@@ -95,6 +96,11 @@ public final class TlsSession {
     /** Returns whether the peer has proven that it holds trusted credentials. */
     public boolean isAuthenticated() {
         return peer != null;
+    }
+
+    /** Returns whether both sides have announced tickets. */
+    public boolean carriesTickets() {
+        return peer != null && TICKETS.equals(engine.getApplicationProtocol());
     }
 
     /** Returns whether the handshake thread has the engine, so that reading makes no progress. */

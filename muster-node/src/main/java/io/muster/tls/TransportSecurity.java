@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class TransportSecurity {
     private final Executor reloads = thread("muster-tls-reload", 1);
     private final AtomicLong generation = new AtomicLong();
     private volatile Loaded loaded;
+    private volatile boolean tickets;
     private volatile @Nullable String reloadFailure;
     // The reload thread owns the remaining fields.
     private boolean failedBefore;
@@ -105,8 +107,19 @@ public final class TransportSecurity {
         return loaded.credentials;
     }
 
+    /** Makes new sessions announce that this node has tickets. A peer without them ignores that. */
+    public void announceTickets() {
+        tickets = true;
+    }
+
     SSLEngine newEngine() {
-        return loaded.context.createSSLEngine();
+        SSLEngine engine = loaded.context.createSSLEngine();
+        if (tickets) {
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {TlsSession.TICKETS});
+            engine.setSSLParameters(parameters);
+        }
+        return engine;
     }
 
     /** Returns whether connections without TLS are allowed too, as while a cluster moves to TLS. */

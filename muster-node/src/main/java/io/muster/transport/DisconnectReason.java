@@ -75,7 +75,11 @@ public enum DisconnectReason {
     /** MUSTER-0336: the peer's certificate belongs to another node id. */
     WRONG_CERTIFICATE(336, false),
     /** MUSTER-0337: the bytes are not valid TLS 1.3, or the TLS handshake exceeds a limit. */
-    TLS_FAILED(337, false);
+    TLS_FAILED(337, false),
+    /** MUSTER-0728: the peer has no ticket, or an authenticator did not accept it. */
+    TICKET_REFUSED(728, false),
+    /** MUSTER-0729: the ticket of a connected peer has expired or was revoked. */
+    TICKET_EXPIRED(729, false);
 
     private final int code;
     private final boolean evidence;
@@ -85,7 +89,7 @@ public enum DisconnectReason {
         this.evidence = evidence;
     }
 
-    /** {@return the numeric code used in logs and goodbye frames, from 300 to 339} */
+    /** {@return the numeric code used in logs and goodbye frames} */
     public int code() {
         return code;
     }
@@ -127,7 +131,8 @@ public enum DisconnectReason {
                     TLS_REQUIRED,
                     UNTRUSTED,
                     CERTIFICATE_EXPIRED,
-                    WRONG_CERTIFICATE -> true;
+                    WRONG_CERTIFICATE,
+                    TICKET_REFUSED -> true;
             case CLOSED_BY_PEER,
                     RESET,
                     IDLE,
@@ -143,6 +148,7 @@ public enum DisconnectReason {
                     TOO_MANY,
                     OTHER_DATA,
                     OLD_DATA,
+                    TICKET_EXPIRED,
                     TLS_FAILED -> false;
         };
     }

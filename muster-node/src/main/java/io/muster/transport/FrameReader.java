@@ -74,6 +74,9 @@ final class FrameReader {
 
     /** Takes the buffer of an established connection; what was received stays. */
     void establish() {
+        if (buffer.capacity() == USUAL) {
+            return;
+        }
         ByteBuffer larger = ByteBuffer.allocateDirect(USUAL);
         larger.put(buffer.flip().position(start));
         buffer = larger;
@@ -109,6 +112,11 @@ final class FrameReader {
         }
         view.limit(buffer.position()).position(start);
         int total = FrameCodec.frameBytes(view, frameBytesMax);
+        if (total > buffer.capacity() && buffer.capacity() < USUAL) {
+            // Only tickets are this long before the handshake, and TLS has authenticated their sender.
+            establish();
+            return incomplete();
+        }
         if (total <= buffer.capacity()) {
             if (available < total) {
                 return incomplete();

@@ -8,7 +8,6 @@ import io.muster.wire.HelloCodec;
 import io.muster.wire.LinkFrames;
 import io.muster.wire.NodeKey;
 import io.muster.wire.WireVersion;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,12 +70,11 @@ final class Handshakes {
     }
 
     /** A hello, or the answer to ours. */
-    void hello(Link link, FrameKind kind, ByteBuffer frame) {
+    void hello(Link link, FrameKind kind, Hello theirs) {
         Dial dial = link.dial();
         if (kind != (dial == null ? FrameKind.HELLO : FrameKind.HELLO_OK)) {
             throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " from the wrong side");
         }
-        Hello theirs = HelloCodec.decode(frame);
         try {
             link.channel().checkNodeId(theirs.nodeId());
         } catch (TlsFailure failure) {

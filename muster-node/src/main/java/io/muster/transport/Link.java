@@ -4,7 +4,6 @@ import io.muster.tls.TlsFailure;
 import io.muster.wire.FrameCodec;
 import io.muster.wire.FrameException;
 import io.muster.wire.FrameKind;
-import io.muster.wire.HelloCodec;
 import io.muster.wire.LinkFrames;
 import io.muster.wire.WireVersion;
 import java.io.IOException;
@@ -306,7 +305,7 @@ final class Link implements SelectionHandler {
                 return;
             }
             while (state == State.GREETING || state == State.UP) {
-                int max = state == State.UP ? table.limits.frameBytes() : HelloCodec.FRAME_BYTES_MAX;
+                int max = state == State.UP ? table.limits.frameBytes() : channel.greetingBytes();
                 ByteBuffer frame = reader.next(table.limits, max);
                 if (frame == null) {
                     pause(reader.starved());
@@ -332,6 +331,7 @@ final class Link implements SelectionHandler {
         return switch (reader.magic()) {
             case COMPLETE -> {
                 magicSeen = true;
+                events.onMagic(this);
                 yield true;
             }
             case INCOMPLETE -> false;
@@ -346,7 +346,7 @@ final class Link implements SelectionHandler {
         FrameKind kind = FrameCodec.kindOf(frame);
         switch (kind.family()) {
             case HANDSHAKE -> {
-                checkPlace(kind, state == State.GREETING);
+                checkPlace(kind, kind == FrameKind.TICKETS ? channel.carriesTickets() : state == State.GREETING);
                 events.onHello(this, kind, frame);
             }
             case LINK -> ownFrame(kind, frame);

@@ -3,6 +3,8 @@ package io.muster.transport;
 import io.muster.tls.TlsFailure;
 import io.muster.tls.TlsSession;
 import io.muster.tls.TransportSecurity;
+import io.muster.wire.HelloCodec;
+import io.muster.wire.Tickets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -49,6 +51,15 @@ final class LinkChannel implements WritableByteChannel {
 
     boolean isPlain() {
         return plain;
+    }
+
+    boolean carriesTickets() {
+        return tls != null && tls.carriesTickets();
+    }
+
+    /** Returns the longest frame before the handshake has ended. */
+    int greetingBytes() {
+        return carriesTickets() ? Tickets.FRAME_BYTES_MAX : HelloCodec.FRAME_BYTES_MAX;
     }
 
     /** Returns whether frames can be sent. */

@@ -8,6 +8,9 @@ interface LinkEvents {
     /** The connection stands; the dialling side may speak. */
     void onOpen(Link link);
 
+    /** The peer's magic has arrived, so TLS is established or not used. */
+    void onMagic(Link link);
+
     /** A frame of a handshake. */
     void onHello(Link link, FrameKind kind, ByteBuffer frame);
 

@@ -53,6 +53,11 @@ final class LinkLog {
         write(Level.WARNING, "MUSTER-0340", "configuration of " + who + " differs: " + text, who + text, now);
     }
 
+    /** A ticket is not valid, but an earlier one still is, or tickets are optional. */
+    void tolerated(String who, String text, long now) {
+        write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);
+    }
+
     /** The system gives no more sockets. */
     void cannotAccept(String text, long now) {
         write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
@@ -84,6 +89,8 @@ final class LinkLog {
                     UNTRUSTED,
                     CERTIFICATE_EXPIRED,
                     WRONG_CERTIFICATE,
+                    TICKET_REFUSED,
+                    TICKET_EXPIRED,
                     TLS_FAILED -> Level.WARNING;
         };
     }

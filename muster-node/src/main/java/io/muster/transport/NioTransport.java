@@ -1,10 +1,13 @@
 package io.muster.transport;
 
+import io.muster.auth.PeerAuthentication;
 import io.muster.duty.Owner;
 import io.muster.raft.Message;
 import io.muster.wire.Call;
 import io.muster.wire.FrameCodec;
 import io.muster.wire.FrameKind;
+import io.muster.wire.Hello;
+import io.muster.wire.HelloCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +39,7 @@ public final class NioTransport implements Transport {
     private final LinkTable table;
     private final PeerTable peers;
     private final Handshakes handshakes;
+    private final @Nullable TicketExchange tickets;
     private final Dialler dialler;
     private final Selector selector;
     private final Acceptor acceptor;
@@ -61,6 +65,10 @@ public final class NioTransport implements Transport {
         this.peers = new PeerTable(ownKey);
         this.log = new LinkLog(config.node().nodeId());
         this.handshakes = new Handshakes(table, peers, log, news::add);
+        PeerAuthentication authentication = config.authentication();
+        this.tickets = authentication == null
+                ? null
+                : new TicketExchange(authentication, table, log, handshakes, this::resolved);
         this.selector = sockets.selector();
         LinkEvents events = new Decisions();
         this.dialler = new Dialler(table, events, selector, new Dialler.Lookups(resolver, this::resolved), random, log);
@@ -207,6 +215,9 @@ public final class NioTransport implements Transport {
 
     private void runTimers() {
         table.runTimers();
+        if (tickets != null) {
+            table.wakeAt(tickets.onTimer());
+        }
         table.wakeAt(acceptor.onTimer());
         for (Dial dial : peers.dials()) {
             table.wakeAt(dialler.step(dial));
@@ -349,12 +360,29 @@ public final class NioTransport implements Transport {
     private final class Decisions implements LinkEvents {
         @Override
         public void onOpen(Link link) {
-            handshakes.open(link);
+            if (tickets == null) {
+                handshakes.open(link);
+            }
+        }
+
+        @Override
+        public void onMagic(Link link) {
+            if (tickets != null) {
+                tickets.begin(link);
+            }
         }
 
         @Override
         public void onHello(Link link, FrameKind kind, ByteBuffer frame) {
-            handshakes.hello(link, kind, frame);
+            if (tickets != null && kind == FrameKind.TICKETS) {
+                tickets.receive(link, frame);
+                return;
+            }
+            Hello hello = HelloCodec.decode(frame);
+            if (tickets != null) {
+                tickets.checkHello(link, hello);
+            }
+            handshakes.hello(link, kind, hello);
         }
 
         @Override
@@ -383,7 +411,9 @@ public final class NioTransport implements Transport {
             Peer peer = link.peer();
             Lane lane = link.lane();
             Dial dial = link.dial();
-            if (text.startsWith(LinkLog.SAYS) && (peer != null || dial != null)) {
+            // A goodbye can halt this node, so it counts only after the tickets.
+            boolean trusted = tickets == null || tickets.end(link);
+            if (trusted && text.startsWith(LinkLog.SAYS) && (peer != null || dial != null)) {
                 long key = peer != null
                         ? peer.key()
                         : dial == null ? 0 : dial.address().key();

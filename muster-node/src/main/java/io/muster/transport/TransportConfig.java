@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.auth.PeerAuthentication;
 import io.muster.tls.TransportSecurity;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param bounds the limits
  * @param door who decides about members
  * @param security the credentials, or null for connections without TLS
+ * @param authentication the tickets, or null
  */
 public record TransportConfig(
         String host,
@@ -21,7 +23,8 @@ public record TransportConfig(
         LinkTiming timing,
         LinkBounds bounds,
         HandshakePolicy door,
-        @Nullable TransportSecurity security) {
+        @Nullable TransportSecurity security,
+        @Nullable PeerAuthentication authentication) {
     /** Default of {@code muster.node.port}. */
     public static final int DEFAULT_PORT = 9993;
 
@@ -31,6 +34,18 @@ public record TransportConfig(
             throw new IllegalArgumentException("cannot listen on '" + host + ":" + port
                     + "': needs a host and a port of 0-65535; see muster.node.port");
         }
+    }
+
+    /** Creates the configuration of a node without tickets. */
+    public TransportConfig(
+            String host,
+            int port,
+            LocalNode node,
+            LinkTiming timing,
+            LinkBounds bounds,
+            HandshakePolicy door,
+            @Nullable TransportSecurity security) {
+        this(host, port, node, timing, bounds, door, security, null);
     }
 
     /**

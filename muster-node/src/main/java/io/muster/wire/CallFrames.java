@@ -108,6 +108,7 @@ final class CallFrames {
                             GOODBYE,
                             PING,
                             PONG,
+                            TICKETS,
                             APPEND,
                             APPEND_REPLY,
                             HEARTBEAT,

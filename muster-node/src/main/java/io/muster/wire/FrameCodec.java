@@ -212,6 +212,7 @@ public final class FrameCodec {
         int max =
                 switch (kind) {
                     case GOODBYE -> LinkFrames.GOODBYE_TEXT_MAX;
+                    case TICKETS -> Tickets.BODY_BYTES_MAX;
                     case PROPOSE -> limits.entryBytes();
                     case REQUEST -> DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX;
                     case RESPONSE -> DirectCall.BODY_BYTES_MAX;

@@ -17,6 +17,8 @@ public enum FrameKind {
     PING(0x04, Family.LINK, Body.NONE, 8),
     /** Answer to {@link #PING}: its number. */
     PONG(0x05, Family.LINK, Body.NONE, 8),
+    /** {@link Tickets}, before the hello and at a renewal. Only if both sides announced tickets in TLS. */
+    TICKETS(0x06, Family.HANDSHAKE, Body.BYTES),
     /** Request, previous index, previous term, commit, count; records follow. */
     APPEND(0x10, Family.MESSAGE, Body.RECORDS, 8, 8, 8, 8, 4),
     /** Request, accepted, match, hint index, hint term. */
@@ -70,7 +72,7 @@ public enum FrameKind {
 
     /** The layer that handles a frame kind, which determines where it is allowed. */
     public enum Family {
-        /** The two frames that open a connection. */
+        /** The frames that open a connection. */
         HANDSHAKE,
         /** The connection itself, on every lane. */
         LINK,

@@ -88,7 +88,7 @@ public record Hello(
                 shown);
     }
 
-    private static void checkName(String what, String name, boolean mayBeEmpty) {
+    static void checkName(String what, String name, boolean mayBeEmpty) {
         boolean odd = name.length() > NAME_MAX || name.codePoints().anyMatch(Character::isISOControl);
         if (odd || (!mayBeEmpty && name.isBlank())) {
             throw new IllegalArgumentException(

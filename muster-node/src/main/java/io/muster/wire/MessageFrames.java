@@ -157,6 +157,7 @@ final class MessageFrames {
                             GOODBYE,
                             PING,
                             PONG,
+                            TICKETS,
                             PROPOSE,
                             REPLY,
                             SNAPSHOT_ASK,

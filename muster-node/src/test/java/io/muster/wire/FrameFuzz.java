@@ -45,7 +45,7 @@ public final class FrameFuzz {
         FrameKind kind = FrameKind.of(frame[6]);
         byte[] again = encoded(kind, value);
         assertEquals(value, decoded(again), "decoded, encoded and decoded again");
-        if (kind.body() != FrameKind.Body.MAP && kind != FrameKind.GOODBYE) {
+        if (kind.body() != FrameKind.Body.MAP && kind != FrameKind.GOODBYE && kind != FrameKind.TICKETS) {
             assertArrayEquals(frame, again, "the only bytes that say this");
         }
     }
@@ -71,6 +71,9 @@ public final class FrameFuzz {
             }
             case Call call -> {
                 return Samples.encode(call);
+            }
+            case Tickets tickets -> {
+                return tickets.encode().array();
             }
             case Hello hello -> {
                 return HelloCodec.encode(hello, kind).array();

@@ -112,6 +112,11 @@ public final class Samples {
         all.put("hello", HelloCodec.encode(HELLO, FrameKind.HELLO).array());
         all.put("hello-ok", HelloCodec.encode(HELLO, FrameKind.HELLO_OK).array());
         all.putAll(hellos());
+        all.put(
+                "tickets",
+                new Tickets("n1", Map.of("jwt", Payload.wrap(new byte[] {1, 2, 3})))
+                        .encode()
+                        .array());
         return all;
     }
 
@@ -260,7 +265,7 @@ public final class Samples {
         }
         FrameKind kind = FrameCodec.kindOf(buffer);
         return switch (kind.family()) {
-            case HANDSHAKE -> HelloCodec.decode(buffer);
+            case HANDSHAKE -> kind == FrameKind.TICKETS ? Tickets.decode(buffer) : HelloCodec.decode(buffer);
             case LINK ->
                 kind == FrameKind.GOODBYE ? LinkFrames.goodbye(buffer, LIMITS) : LinkFrames.nanos(buffer, LIMITS);
             case MESSAGE -> FrameCodec.decodeMessage(buffer, FROM, TO, LIMITS);

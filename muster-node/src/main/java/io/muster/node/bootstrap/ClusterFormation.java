@@ -181,10 +181,10 @@ public final class ClusterFormation implements StartupPhase {
         return heard.values().stream().anyMatch(answer -> answer.id.equals(id));
     }
 
-    /** A file may name the others only, and says all at once; a name server lists one after the other. */
+    /** A file may name the others only, and says all at once; any other source lists one after the other. */
     private boolean isListed() {
         return lookedUp
-                && (config.peers().discoveryDns() == null
+                && (config.peers().discoveryFile() != null
                         || answers(config.node().id()));
     }
 

@@ -26,8 +26,9 @@ final class MachineKeys {
         keys.put("muster.node.id", node.name());
         keys.put("muster.node.port", "9993");
         keys.put("muster.log.fsync", "group");
-        keys.put("muster.discovery.dns", "");
-        keys.put("muster.discovery.file", "");
+        for (String name : List.of("dns", "file", "srv", "srv-server", "multicast", "multicast-interface", "custom")) {
+            keys.put("muster.discovery." + name, "");
+        }
         // A simulated node has no real directory and no real network.
         keys.put("muster.workflow.store", "heap");
         keys.put("muster.workflow.engine", "muster");

@@ -6,6 +6,8 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.extension.validation.WorkflowCodeCheck;
 import io.muster.cdi.service.ServiceDeployment;
+import io.muster.spi.PeerAuthenticator;
+import io.muster.spi.PeerDiscovery;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -15,6 +17,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -41,10 +44,15 @@ public class LiteLifecycle {
     private final LiteApplication application;
     private @Nullable MusterLifecycle lifecycle;
 
-    /** The services look up the request controller at run time, and Quarkus removes a bean that nothing injects. */
+    /** The unused parameters are looked up at run time, and Quarkus removes a bean that nothing injects. */
     @Inject
     @SuppressWarnings("UnusedVariable")
-    LiteLifecycle(BeanManager container, LiteApplication application, Instance<RequestContextController> kept) {
+    LiteLifecycle(
+            BeanManager container,
+            LiteApplication application,
+            Instance<RequestContextController> kept,
+            @Any Instance<PeerAuthenticator> authenticators,
+            @Any Instance<PeerDiscovery> discovery) {
         this.container = container;
         this.application = application;
     }

@@ -1,0 +1,175 @@
+package io.muster.auth;
+
+import io.muster.ConfigKeys;
+import io.muster.MusterConfig;
+import io.muster.spi.PeerAuthenticator;
+import io.muster.spi.PeerAuthenticator.Accepted;
+import io.muster.wire.Tickets;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tickets of one node and the checks of its peers. It outlives the transports of a starting node, which use it from
+ * one thread at a time. Any thread may read claims, warnings and metrics.
+ */
+public final class PeerAuthentication {
+    private final String nodeId;
+    private final boolean required;
+    private final InstantSource clock;
+    private final @Nullable JwtAuthenticator jwt;
+    private final AuthenticatorChain chain;
+    private final TicketChecks checks;
+    private final LongAdder renewals = new LongAdder();
+    private CompletableFuture<Tickets> loading;
+    private long loadedAt;
+    private @Nullable Tickets own;
+    private @Nullable TicketHolder self;
+    private volatile @Nullable String ownRefusal;
+    private volatile long unverified;
+
+    /**
+     * Reads the configured files, and starts to collect this node's tickets.
+     *
+     * @param context runs a task on the calling thread, in the application's context
+     */
+    public PeerAuthentication(
+            MusterConfig config, List<PeerAuthenticator> custom, InstantSource clock, Executor context, long now)
+            throws JwtException {
+        this.nodeId = config.node().id();
+        this.required = !mode(config).equals("optional");
+        this.clock = clock;
+        this.jwt = JwtAuthenticator.isConfigured(config) ? new JwtAuthenticator(config, clock) : null;
+        List<PeerAuthenticator> all = new ArrayList<>(custom);
+        if (jwt != null) {
+            all.addFirst(jwt);
+        }
+        if (all.isEmpty()) {
+            throw new JwtException("muster.auth.tickets: '" + mode(config)
+                    + "' needs an authenticator: set muster.auth.jwt.keys-file, or provide a PeerAuthenticator");
+        }
+        this.chain = new AuthenticatorChain(all, config.limits().handshakeTimeout(), context);
+        this.checks = new TicketChecks(chain, clock);
+        this.loading = chain.tickets(nodeId);
+        this.loadedAt = now;
+    }
+
+    /** Returns whether a node uses tickets. */
+    public static boolean isEnabled(MusterConfig config, List<PeerAuthenticator> custom) {
+        return mode(config).equals("auto")
+                ? !custom.isEmpty() || JwtAuthenticator.isConfigured(config)
+                : !mode(config).equals("off");
+    }
+
+    private static String mode(MusterConfig config) {
+        return config.text(ConfigKeys.named("muster.auth.tickets")).orElseThrow();
+    }
+
+    /** Waits at most two seconds for this node's own claims, which an application may use right after the start. */
+    public void awaitOwnClaims(LongSupplier nanoClock) {
+        awaitBriefly(loading);
+        poll(nanoClock.getAsLong());
+        if (self != null) {
+            awaitBriefly(self.decided());
+            poll(nanoClock.getAsLong());
+        }
+    }
+
+    private static void awaitBriefly(CompletableFuture<?> future) {
+        future.handle((value, failure) -> true)
+                .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                .join();
+    }
+
+    /** Returns whether a peer without valid tickets is refused, and not only reported. */
+    public boolean isRequired() {
+        return required;
+    }
+
+    /** Returns this node's tickets, the same instance until they change; null until they are first collected. */
+    public @Nullable Tickets own() {
+        return own;
+    }
+
+    /** Starts to check the first tickets on a connection. */
+    public TicketHolder check(Tickets tickets, long now) {
+        return new TicketHolder(checks, tickets, now);
+    }
+
+    /** Renews and checks this node's tickets without waiting. Call it after polling the holders of the peers. */
+    public void poll(long now) {
+        if (loading.state() == Future.State.SUCCESS && !loading.resultNow().equals(own)) {
+            own = loading.resultNow();
+            if (self == null) {
+                self = check(own, now);
+            } else {
+                self.renew(own, now);
+                renewals.increment();
+            }
+        }
+        if (loading.isDone() && now - loadedAt >= TicketCheck.INTERVAL_NANOS) {
+            loadedAt = now;
+            loading = chain.tickets(nodeId);
+        }
+        if (self != null) {
+            self.poll(now);
+            reportOwn(self.refusal());
+        }
+        checks.removeUnused(now);
+    }
+
+    private void reportOwn(@Nullable String reason) {
+        String text = reason == null ? null : "MUSTER-0726 the ticket of node " + nodeId + " is not valid: " + reason;
+        if (text != null && ownRefusal == null) {
+            System.getLogger("io.muster.auth").log(Level.WARNING, text);
+        }
+        ownRefusal = text;
+    }
+
+    /** Sets the number of established connections without valid tickets. */
+    public void unverified(long connections) {
+        unverified = connections;
+    }
+
+    /** Returns the verified claims of a node, empty without valid tickets. */
+    public Map<String, List<String>> claims(String id) {
+        return checks.accepted(id).map(Accepted::claims).orElse(Map.of());
+    }
+
+    /** Returns what an operator should know about the tickets. */
+    public Stream<String> warnings() {
+        String optional = "MUSTER-0731 muster.auth.tickets is optional, so nodes without a valid ticket can still"
+                + " connect. Remove the key once all nodes have tickets";
+        return Stream.concat(
+                Stream.of(required ? null : optional, ownRefusal, chain.warning())
+                        .filter(Objects::nonNull),
+                jwt == null ? Stream.empty() : jwt.warnings());
+    }
+
+    /** Returns the metrics, by name. */
+    public Map<String, LongSupplier> gauges() {
+        return Map.of(
+                "muster_ticket_expiry_seconds", this::secondsUntilExpiry,
+                "muster_ticket_renewals_total", renewals::sum,
+                "muster_ticket_failures_total", chain::failures,
+                "muster_ticket_unverified_connections", () -> unverified);
+    }
+
+    private long secondsUntilExpiry() {
+        return checks.accepted(nodeId)
+                .map(accepted ->
+                        accepted.expiry().getEpochSecond() - clock.instant().getEpochSecond())
+                .orElse(0L);
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.auth;
+
+import io.muster.spi.PeerAuthenticator.Accepted;
+import io.muster.spi.PeerAuthenticator.Refused;
+import io.muster.spi.PeerAuthenticator.Verdict;
+import io.muster.wire.LinkFrames;
+import io.muster.wire.Tickets;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tickets that a node has shown on one connection. A renewal takes over only when it is accepted, so a wrong one
+ * does no harm before the previous tickets expire. It is confined to the transport thread.
+ */
+public final class TicketHolder {
+    private final TicketChecks checks;
+    private TicketCheck current;
+    private TicketCheck latest;
+
+    TicketHolder(TicketChecks checks, Tickets tickets, long now) {
+        this.checks = checks;
+        this.current = checks.of(tickets, now);
+        this.latest = current;
+    }
+
+    /** Returns the id that the tickets were shown for. */
+    public String nodeId() {
+        return current.tickets().nodeId();
+    }
+
+    /** Takes new tickets of the same node. */
+    public void renew(Tickets tickets, long now) {
+        adopt();
+        latest = checks.of(tickets, now);
+    }
+
+    /** Repeats the checks that are due, and returns the verdict in force; null before the first one. */
+    public @Nullable Verdict poll(long now) {
+        adopt();
+        current.poll(now);
+        latest.poll(now);
+        Verdict verdict = current.isDecided() ? current.verdict() : null;
+        if (verdict instanceof Accepted) {
+            checks.publish(current, false);
+        }
+        return verdict;
+    }
+
+    private void adopt() {
+        if (latest != current && latest.isValid()) {
+            current = latest;
+            checks.publish(current, true);
+        } else if (latest.isDecided() && !current.isValid()) {
+            current = latest;
+        }
+    }
+
+    /** Returns why the newest tickets are not valid; null if they are, or are not checked yet. */
+    public @Nullable String refusal() {
+        return latest.isDecided() && latest.verdict() instanceof Refused refused
+                ? LinkFrames.printable(refused.reason())
+                : null;
+    }
+
+    /** Returns a future that completes when the newest tickets have a verdict. */
+    public CompletableFuture<?> decided() {
+        return latest.running();
+    }
+}

@@ -1,0 +1,132 @@
+package io.muster.discovery;
+
+import io.muster.ConfigKeys;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.duty.GuardedCalls;
+import io.muster.spi.PeerDiscovery;
+import io.muster.transport.PeerAddress;
+import io.muster.transport.Resolver;
+import io.muster.transport.TransportConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The configured source of a node's peer addresses. Each phase of the node polls it with its own {@link Discovery}. */
+public final class DiscoverySource implements AutoCloseable {
+    private static final String PREFIX = "muster.discovery.";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** The longest pause for a file and for multicast, whose lookups burden no server. */
+    private static final Duration LOCAL_PAUSE = Duration.ofSeconds(1);
+
+    private final MusterConfig config;
+    private final @Nullable PeerDiscovery source;
+    private final GuardedCalls calls;
+
+    /**
+     * Chooses the source.
+     *
+     * @param context runs a task on the calling thread, in the application's context
+     * @throws DeploymentRejectedException if the source cannot be used
+     */
+    public DiscoverySource(MusterConfig config, @Nullable PeerDiscovery custom, Executor context) {
+        this.config = config;
+        this.calls = new GuardedCalls("muster-discovery", TIMEOUT, context);
+        this.source = choose(custom);
+    }
+
+    private @Nullable PeerDiscovery choose(@Nullable PeerDiscovery custom) {
+        if (text("custom").equals("true")) {
+            if (custom == null) {
+                throw rejected("custom: is true, but there is no PeerDiscovery: provide one, or remove the key");
+            }
+            return custom;
+        }
+        // The configuration was checked without the bean, and may describe a cluster of one.
+        if (custom != null && text("custom").isEmpty()) {
+            throw rejected(
+                    "custom: is not set, but there is a PeerDiscovery: set true to use it, or false to ignore it");
+        }
+        if (!text("srv").isEmpty()) {
+            return new SrvDiscovery(text("srv"), text("srv-server"));
+        }
+        return text("multicast").isEmpty() ? null : multicast(text("multicast"));
+    }
+
+    private PeerDiscovery multicast(String text) {
+        PeerAddress group =
+                PeerAddress.parse("", text.matches(".*:\\d+") ? text : text + ":" + TransportConfig.DEFAULT_PORT);
+        if (group == null || config.node().port() == 0) {
+            throw rejected("multicast: needs a group such as 239.255.77.77:9993, and a muster.node.port other than 0");
+        }
+        try {
+            return new MulticastDiscovery(
+                    new InetSocketAddress(group.host(), group.port()),
+                    config.node().host(),
+                    text("multicast-interface"),
+                    System::nanoTime);
+        } catch (IOException e) {
+            throw rejected("multicast: " + e.getMessage());
+        }
+    }
+
+    private String text(String name) {
+        return config.text(ConfigKeys.named(PREFIX + name)).orElse("");
+    }
+
+    private static DeploymentRejectedException rejected(String problem) {
+        return new DeploymentRejectedException(List.of("MUSTER-0732 " + PREFIX + problem));
+    }
+
+    /** Returns a new poller of this source, or null if the node has no discovery. */
+    public @Nullable Discovery open(Resolver resolver, Runnable whenAnswered) {
+        Duration pause = config.peers().pollInterval();
+        Duration local = pause.compareTo(LOCAL_PAUSE) < 0 ? pause : LOCAL_PAUSE;
+        PeerDiscovery chosen = source;
+        if (chosen != null) {
+            return new Discovery(
+                    "peers", () -> ask(chosen), chosen instanceof MulticastDiscovery ? local : pause, whenAnswered);
+        }
+        Path file = config.peers().discoveryFile();
+        if (file != null) {
+            return Discovery.inFile(file, local, whenAnswered);
+        }
+        String name = config.peers().discoveryDns();
+        int port = config.node().port();
+        // A port that the system chose says nothing about the ports of peers.
+        return name == null || port == 0 ? null : Discovery.byName(name, port, pause, resolver, whenAnswered);
+    }
+
+    private List<PeerAddress> ask(PeerDiscovery chosen) throws IOException {
+        try {
+            return calls.call("", () -> addresses(chosen.discover(config.node())))
+                    .join();
+        } catch (CompletionException e) {
+            throw new IOException(chosen.getClass().getSimpleName() + ": " + calls.describe(e), e);
+        }
+    }
+
+    private static List<PeerAddress> addresses(Collection<String> found) throws IOException {
+        List<PeerAddress> addresses = new ArrayList<>();
+        for (String each : Objects.requireNonNull(found, "it returned null")) {
+            addresses.add(PeerFile.address("element " + addresses.size(), String.valueOf(each)));
+        }
+        return addresses;
+    }
+
+    /** Closes the socket of multicast. The application closes its own discovery. */
+    @Override
+    public void close() {
+        if (source instanceof MulticastDiscovery multicast) {
+            multicast.close();
+        }
+    }
+}

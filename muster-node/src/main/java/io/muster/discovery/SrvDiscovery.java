@@ -1,0 +1,97 @@
+package io.muster.discovery;
+
+import io.muster.MusterConfig;
+import io.muster.spi.PeerDiscovery;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
+import javax.naming.NoInitialContextException;
+import javax.naming.OperationNotSupportedException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
+
+/** Finds nodes in DNS SRV records, with the JDK's DNS provider. Priority and weight are ignored. */
+final class SrvDiscovery implements PeerDiscovery {
+    private static final Pattern RECORD = Pattern.compile("\\d+ \\d+ ([1-9]\\d*) ([\\w.-]+)\\.");
+
+    private final String name;
+    private final String server;
+
+    /** Creates a discovery that asks the given name server, or those of the system if it is empty. */
+    SrvDiscovery(String name, String server) {
+        this.name = name;
+        this.server = server;
+    }
+
+    @Override
+    @SuppressWarnings("JdkObsolete") // JNDI takes a Hashtable
+    public List<String> discover(MusterConfig.Node self) throws IOException {
+        try {
+            DirContext dns = new InitialDirContext(new Hashtable<>(Map.of(
+                    Context.INITIAL_CONTEXT_FACTORY,
+                    "com.sun.jndi.dns.DnsContextFactory",
+                    Context.PROVIDER_URL,
+                    server.isEmpty() ? "dns:" : "dns://" + server,
+                    "com.sun.jndi.dns.timeout.retries",
+                    "2")));
+            try {
+                return addresses(dns);
+            } finally {
+                dns.close();
+            }
+        } catch (NoInitialContextException e) {
+            throw new IOException("this runtime has no DNS provider: add the module jdk.naming.dns", e);
+        } catch (NamingException e) {
+            throw new IOException("cannot look up " + name + " (" + e + "): check the name server", e);
+        }
+    }
+
+    private List<String> addresses(DirContext dns) throws NamingException, IOException {
+        List<String> addresses = new ArrayList<>();
+        for (String text : records(dns, name, "SRV")) {
+            Matcher record = RECORD.matcher(text);
+            if (record.matches() && addresses.size() < Discovery.ADDRESSES_MAX) {
+                hosts(dns, record.group(2)).forEach(host -> addresses.add(host + ":" + record.group(1)));
+            }
+        }
+        if (addresses.isEmpty()) {
+            throw new IOException(name + " has no SRV record with a target and a port: give the fully qualified name");
+        }
+        return addresses;
+    }
+
+    /** The system's resolver may not know the names of a configured server, such as Consul's. */
+    private List<String> hosts(DirContext dns, String target) throws NamingException {
+        for (String type : server.isEmpty() ? List.<String>of() : List.of("A", "AAAA")) {
+            List<String> found = records(dns, target, type);
+            if (!found.isEmpty()) {
+                return found;
+            }
+        }
+        return List.of(target);
+    }
+
+    @SuppressWarnings("BanJNDI") // the names have no colon, so none is a URL, and only DNS records are read
+    private static List<String> records(DirContext dns, String owner, String type) throws NamingException {
+        try {
+            Attribute found = dns.getAttributes(owner, new String[] {type}).get(type);
+            return found == null
+                    ? List.of()
+                    : Collections.list(found.getAll()).stream()
+                            .map(Object::toString)
+                            .toList();
+        } catch (NameNotFoundException | OperationNotSupportedException e) {
+            // A server refuses to answer for a name outside its zones.
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.muster.spi;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which nodes may connect. Inside TLS and before any other frame, two nodes show each other their tickets, and
+ * every authenticator must accept them. Provide one as a CDI bean, or pass it to
+ * {@link io.muster.MusterNode.Builder}.
+ *
+ * <p>Both methods are called about twice a second for each node, so that renewals and revocations take effect: cache
+ * what is expensive. Calls run concurrently on threads of their own, and are interrupted after
+ * {@code muster.limits.handshake-timeout}. After a timeout or an exception, the previous result stays in force until
+ * its expiry, and a peer without one is refused.
+ */
+@FunctionalInterface
+public interface PeerAuthenticator {
+    /**
+     * Checks the tickets of a peer, or those of this node to learn its own claims.
+     *
+     * @param peer the node and what it has shown
+     * @return the verdict; refusing tickets that were accepted before closes their connections
+     * @throws Exception if no decision is possible now
+     */
+    Verdict authenticate(Peer peer) throws Exception;
+
+    /**
+     * Returns what this node shows to its peers, such as a token or the evidence of an attestation. Return equal bytes
+     * until a ticket is renewed. The tickets of all authenticators may have 60 KiB together.
+     *
+     * @param nodeId the id of this node
+     * @return opaque bytes by name, none by default; {@code muster.auth.jwt.token-file} uses the name {@code jwt}
+     * @throws Exception if the tickets are not available now
+     */
+    default Map<String, byte[]> tickets(String nodeId) throws Exception {
+        return Map.of();
+    }
+
+    /**
+     * A node that wants to be connected.
+     *
+     * @param nodeId its id, which TLS has proven if the nodes use certificates
+     * @param tickets copies of its tickets, by name
+     * @param claims the claims that the preceding authenticators have verified
+     */
+    record Peer(String nodeId, Map<String, byte[]> tickets, Map<String, List<String>> claims) {}
+
+    /** The decision of an authenticator. */
+    sealed interface Verdict {}
+
+    /**
+     * Accepts a node.
+     *
+     * @param expiry when its connections are closed unless it is accepted again; {@link Instant#MAX} for never
+     * @param claims what {@link io.muster.MusterNode#claims} returns; they replace earlier claims of the same names
+     */
+    record Accepted(Instant expiry, Map<String, List<String>> claims) implements Verdict {
+        /** Copies the claims. */
+        public Accepted {
+            Objects.requireNonNull(expiry, "expiry");
+            claims = claims.entrySet().stream()
+                    .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, claim -> List.copyOf(claim.getValue())));
+        }
+
+        /**
+         * Accepts a node without adding claims.
+         *
+         * @param expiry when its connections are closed unless it is accepted again
+         */
+        public Accepted(Instant expiry) {
+            this(expiry, Map.of());
+        }
+    }
+
+    /**
+     * Refuses a node.
+     *
+     * @param reason the cause and the remedy, which both nodes log
+     */
+    record Refused(String reason) implements Verdict {
+        /** Replaces a null reason, such as the message of an exception, so that the refusal takes effect. */
+        public Refused {
+            reason = Objects.requireNonNullElse(reason, "no reason was given");
+        }
+    }
+}

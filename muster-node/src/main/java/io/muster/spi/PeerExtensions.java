@@ -1,0 +1,21 @@
+package io.muster.spi;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's code that finds and authenticates peers.
+ *
+ * @param authenticators the authenticators, in the order in which they are called
+ * @param discovery the discovery, or null
+ */
+public record PeerExtensions(
+        List<PeerAuthenticator> authenticators, @Nullable PeerDiscovery discovery) {
+    /** No extensions. */
+    public static final PeerExtensions NONE = new PeerExtensions(List.of(), null);
+
+    /** Copies the list. */
+    public PeerExtensions {
+        authenticators = List.copyOf(authenticators);
+    }
+}
