@@ -2,6 +2,7 @@ package io.muster.example;
 
 import io.muster.Host;
 import io.muster.MusterConfig;
+import io.muster.service.lock.ClusterReadWriteLock;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -49,18 +50,20 @@ public class LockResource {
         this.node = config.node().id();
     }
 
-    /** Waits for a lock, and releases it after {@code holdMs} unless the client does so earlier. */
+    /** Waits for a lock, or its read lock, and releases it after {@code holdMs} unless the client does so earlier. */
     @POST
     @Path("/acquire")
     public Response acquire(
             @PathParam("name") String name,
             @QueryParam("waitMs") @Nullable String waitMs,
-            @QueryParam("holdMs") @Nullable String holdMs)
+            @QueryParam("holdMs") @Nullable String holdMs,
+            @QueryParam("read") @Nullable String read)
             throws InterruptedException {
         Duration wait = Duration.ofMillis(Rest.parameter("waitMs", waitMs, 0, TIME_MAX));
         Duration hold = Duration.ofMillis(Rest.parameter("holdMs", holdMs, 60_000, TIME_MAX));
         try {
-            Held held = Rest.checked(() -> locks.lock(name)).acquire(wait);
+            ClusterReadWriteLock lock = Rest.checked(() -> locks.readWriteLock(name));
+            Held held = (Rest.flag("read", read, false) ? lock.readLock() : lock.writeLock()).acquire(wait);
             Key key = new Key(name, held.token());
             Entry entry = new Entry(held, new CompletableFuture<>());
             holds.put(key, entry);

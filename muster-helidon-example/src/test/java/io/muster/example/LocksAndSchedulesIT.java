@@ -43,6 +43,7 @@ class LocksAndSchedulesIT {
                 ProcessCluster cluster = ProcessCluster.start(
                         3, directory, ExampleNodes.command(sink.option(), "-Dmuster.lease.ttl=9s"))) {
             cluster.awaitReady();
+            readersExcludeAWriter(cluster);
             List<Runnable> faults = List.of(
                     () -> killLeader(cluster),
                     () -> pauseHolder(cluster),
@@ -70,6 +71,18 @@ class LocksAndSchedulesIT {
             checkAll(sink.of("all"));
             checkLatest(sink.of("latest"));
         }
+    }
+
+    private static void readersExcludeAWriter(ProcessCluster cluster) {
+        Map<String, String> tokens = new TreeMap<>();
+        for (String node : List.of("n1", "n2")) {
+            Answer answer = post(cluster.node(node), "index/acquire?read=true&waitMs=30000");
+            assertEquals(200, answer.code(), answer::toString);
+            tokens.put(node, answer.field("token"));
+        }
+        assertEquals(423, post(cluster.node("n3"), "index/acquire").code());
+        tokens.forEach((node, token) -> assertEquals(
+                200, post(cluster.node(node), "index/release?token=" + token).code()));
     }
 
     private static Answer post(NodeProcess node, String path) {

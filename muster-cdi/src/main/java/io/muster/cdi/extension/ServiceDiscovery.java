@@ -5,10 +5,10 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.WorkflowCodeCheck;
 import io.muster.cdi.service.Adopted;
 import io.muster.cdi.service.AdoptionBinding;
+import io.muster.cdi.service.NamedBean;
 import io.muster.cdi.service.ServiceDeployment;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
-import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -29,9 +29,9 @@ final class ServiceDiscovery {
 
     static void addNamedBeans(AfterBeanDiscovery event, ServiceDeployment services) {
         services.namedBeans().forEach((bean, instance) -> event.addBean()
-                .id("muster.named." + bean.name())
+                .id((bean.readOnly() ? "muster.read-only." : "muster.named.") + bean.name())
                 .types(bean.type(), Object.class)
-                .qualifiers(NamedLiteral.of(bean.name()), Any.Literal.INSTANCE)
+                .qualifiers(NamedBean.qualifier(bean.name(), bean.readOnly()), Any.Literal.INSTANCE)
                 .scope(ApplicationScoped.class)
                 .createWith(context -> instance.get()));
     }

@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.cdi.ReadOnly;
 import io.muster.service.Service;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.CollectionTypes;
@@ -7,16 +8,21 @@ import io.muster.service.internal.Names;
 import jakarta.inject.Named;
 import jakarta.inject.Qualifier;
 import java.lang.reflect.Field;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the injection points of collections, and declares one bean for each name. */
+/** Checks the injection points of collections, and declares one bean for each name and qualifier. */
 final class CollectionBinding implements ServiceBinding {
     private final Map<String, InjectionSite> byName = new TreeMap<>();
+    private final Set<String> writable = new TreeSet<>();
+    private final Set<String> readable = new TreeSet<>();
     private @Nullable CollectionTypes types;
 
     @Override
@@ -26,16 +32,24 @@ final class CollectionBinding implements ServiceBinding {
             inspection.enable(Service.COLLECTIONS);
         }
         Named named = site.element().getAnnotation(Named.class);
+        ReadOnly readOnly = site.element().getAnnotation(ReadOnly.class);
+        if (readOnly != null && (named != null || !collection)) {
+            inspection
+                    .problems()
+                    .error(
+                            1631,
+                            site.where(),
+                            "cannot have @ReadOnly. Use it on a replicated collection, in place of @Named");
+            return;
+        }
         boolean ownProducer = Stream.of(site.element().getAnnotations())
-                .anyMatch(other ->
-                        !(other instanceof Named) && other.annotationType().isAnnotationPresent(Qualifier.class));
+                .anyMatch(other -> !(other instanceof Named || other instanceof ReadOnly)
+                        && other.annotationType().isAnnotationPresent(Qualifier.class));
         if (!collection || ownProducer) {
             return;
         }
-        String name = named == null
-                ? ""
-                : named.value().isEmpty() && site.element() instanceof Field field ? field.getName() : named.value();
-        if (name.isEmpty()) {
+        String name = readOnly != null ? readOnly.value() : nameOf(named, site);
+        if (name.isEmpty() && readOnly == null) {
             inspection
                     .problems()
                     .error(1630, site.where(), "does not say which collection it wants. Add @Named(\"...\")");
@@ -47,6 +61,7 @@ final class CollectionBinding implements ServiceBinding {
         try {
             types.describe(site.type());
             InjectionSite other = byName.putIfAbsent(Names.check("collection", name), site);
+            (readOnly == null ? writable : readable).add(name);
             if (other != null && !other.type().equals(site.type())) {
                 inspection
                         .problems()
@@ -61,11 +76,28 @@ final class CollectionBinding implements ServiceBinding {
         }
     }
 
+    private static String nameOf(@Nullable Named named, InjectionSite site) {
+        if (named == null) {
+            return "";
+        }
+        return named.value().isEmpty() && site.element() instanceof Field field ? field.getName() : named.value();
+    }
+
     @Override
     public List<NamedBean> namedBeans() {
         List<NamedBean> beans = new ArrayList<>();
-        byName.forEach((name, site) -> beans.add(new NamedBean(
-                site.type(), name, services -> services.collections().of(name, site.type()))));
+        byName.forEach((name, site) -> {
+            Type type = site.type();
+            if (writable.contains(name)) {
+                beans.add(new NamedBean(
+                        type, name, services -> services.collections().of(name, type)));
+            }
+            if (readable.contains(name)) {
+                beans.add(new NamedBean(type, name, true, services -> services.collections()
+                        .of(name, type)
+                        .readOnly()));
+            }
+        });
         return beans;
     }
 }

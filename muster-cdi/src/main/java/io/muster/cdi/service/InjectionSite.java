@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.cdi.ReadOnly;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.inject.Disposes;
@@ -67,8 +68,9 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
     /** Quarkus injects a field with a qualifier without {@code @Inject}. */
     private static boolean injected(Field field) {
         boolean variable = (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0;
+        boolean qualified = field.isAnnotationPresent(Named.class) || field.isAnnotationPresent(ReadOnly.class);
         return field.isAnnotationPresent(Inject.class)
-                || (variable && field.isAnnotationPresent(Named.class) && !field.isAnnotationPresent(Produces.class));
+                || (variable && qualified && !field.isAnnotationPresent(Produces.class));
     }
 
     /** Some containers inject the only constructor of a class without {@code @Inject}. */

@@ -99,7 +99,7 @@ public final class ServiceDeployment {
         Set<String> names = new HashSet<>();
         bindings.stream()
                 .flatMap(binding -> binding.namedBeans().stream())
-                .filter(bean -> !names.add(bean.name()))
+                .filter(bean -> !bean.readOnly() && !names.add(bean.name()))
                 .forEach(bean -> problems.error(
                         1635, "@Named(\"" + bean.name() + "\")", "names both a collection and a topic. Use two names"));
         return new ServiceDeployment(bindings, Services.prepare(config, inspection.enabled()));

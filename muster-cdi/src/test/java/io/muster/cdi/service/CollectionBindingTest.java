@@ -5,15 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
+import io.muster.cdi.ReadOnly;
+import io.muster.service.collection.ClusterBarrier;
+import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedMultimap;
+import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.collection.ReplicatedSet;
 import io.muster.testing.Sim;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,7 +40,46 @@ class CollectionBindingTest {
     }
 
     @Dependent
+    static class Worker {
+        final ReplicatedMap<String, List<String>> tags;
+
+        @Inject
+        @Named("mail")
+        ReplicatedQueue<List<String>> mail;
+
+        @Inject
+        @Named("roles")
+        ReplicatedMultimap<String, String> roles;
+
+        @Inject
+        @Named("loaded")
+        ClusterLatch loaded;
+
+        @Inject
+        @Named("step")
+        ClusterBarrier step;
+
+        @Inject
+        @ReadOnly("sold")
+        ReplicatedCounter sold;
+
+        @Inject
+        Worker(@ReadOnly("tags") ReplicatedMap<String, List<String>> tags) {
+            this.tags = tags;
+        }
+    }
+
+    @Dependent
     static class Wrong {
+        @Inject
+        @Named("both")
+        @ReadOnly("both")
+        ReplicatedCounter both;
+
+        @Inject
+        @ReadOnly("visits")
+        ClusterLatch reader;
+
         @Inject
         ReplicatedSet<String> nameless;
 
@@ -69,10 +114,40 @@ class CollectionBindingTest {
                 .getMessage();
         for (String expected : List.of(
                 "1630 Wrong.nameless",
+                "1631 Wrong.both: cannot have @ReadOnly",
+                "1632 Wrong.reader",
                 "1631 Wrong.key: java.lang.Double cannot be part of a key",
                 "1631 Wrong.value",
                 "1632 Wrong.other: has another type for 'tags' than Shop.tags")) {
             assertTrue(message.contains(expected), expected + " in " + message);
+        }
+    }
+
+    @Test
+    void aReadOnlyInjectionPointSeesTheWritesOfOthersAndRefusesItsOwn() {
+        try (Sim sim = Sim.open(1, 1, Shop.class, Worker.class)) {
+            Worker worker = sim.bean("n1", Worker.class);
+            sim.bean("n1", Shop.class).tags.bounded(5).put("pen", List.of("blue"));
+            assertThrows(UnsupportedOperationException.class, worker.tags::clear);
+            assertThrows(
+                    UnsupportedOperationException.class,
+                    () -> worker.tags.bounded(1).put("ink", List.of()));
+            assertThrows(UnsupportedOperationException.class, worker.sold::increment);
+            assertEquals(Map.of("pen", List.of("blue")), Map.copyOf(worker.tags));
+        }
+    }
+
+    @Test
+    void queuesMultimapsLatchesAndBarriersAreInjected() throws Exception {
+        try (Sim sim = Sim.open(1, 1, Worker.class)) {
+            Worker worker = sim.bean("n1", Worker.class);
+            worker.mail.add(List.of("ada"));
+            assertEquals(
+                    List.of("ada"),
+                    worker.mail.take(Duration.ZERO, Duration.ofSeconds(1)).value());
+            assertTrue(worker.roles.put("ada", "admin"));
+            assertTrue(worker.loaded.trySetCount(1));
+            assertTrue(worker.step.await("n1", 1, Duration.ZERO) > 0);
         }
     }
 }

@@ -32,6 +32,26 @@ public interface ReplicatedCollections {
     /** Returns a counter. */
     ReplicatedCounter counter(String name);
 
+    /** Returns a queue with acknowledgements. */
+    default <E> ReplicatedQueue<E> queue(String name, Class<E> elementType) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no queues");
+    }
+
+    /** Returns a multimap. Its values must be of a type that a key can have. */
+    default <K, V> ReplicatedMultimap<K, V> multimap(String name, Class<K> keyType, Class<V> valueType) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no multimaps");
+    }
+
+    /** Returns a latch. */
+    default ClusterLatch latch(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no latches");
+    }
+
+    /** Returns a barrier. */
+    default ClusterBarrier barrier(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no barriers");
+    }
+
     /**
      * Returns a collection by its full generic type, for values such as {@code List<String>}.
      *

@@ -45,4 +45,26 @@ public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObje
      * @return a handle that ends the watch when closed
      */
     AutoCloseable watch(Consumer<Change<K, V>> watcher);
+
+    /**
+     * Like {@link #watch(Consumer)}, for one key. The content of a reset has that key or is empty.
+     *
+     * @param key the key, which need not be present
+     * @param watcher called by one thread at a time
+     * @return a handle that ends the watch when closed
+     */
+    default AutoCloseable watch(K key, Consumer<Change<K, V>> watcher) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no watch on one key");
+    }
+
+    /**
+     * Returns a view for use as a cache. Each write of a value through it atomically evicts the least recently written
+     * entries beyond a size. Reads do not change that order, and writes through other views evict nothing.
+     *
+     * @param maxSize the most entries after a write; at least 1
+     * @return the view
+     */
+    default ReplicatedMap<K, V> bounded(int maxSize) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no size bound");
+    }
 }

@@ -3,19 +3,25 @@ package io.muster.service.internal;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.NotReadyException;
+import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Raises a service group to this build's command level, once all members support it. This class is thread-safe.
+ * Raises a service group to the level of its upgrade command, once all members support it. A higher level is reached
+ * only by the first command that needs it, so the state stays readable by the older release until then. This class is
+ * thread-safe.
  *
  * @param <C> the sealed type of the commands
  */
 final class GroupUpgrader<C> {
     /** A rolling restart takes a while, and needs no warning. */
     private static final Duration WARN_AFTER = Duration.ofMinutes(10);
+
+    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(500);
 
     private final ServiceGroup<C, ?> group;
     private final ServiceState<C, ?> state;
@@ -39,7 +45,11 @@ final class GroupUpgrader<C> {
     Runnable start() {
         driver.start(() -> {
             if (reached()) {
-                driver.stop();
+                // Asking now lets the first command of a higher level pass later, while a member is down.
+                if (state.appliedLevel() >= state.newestLevel()
+                        || unconfirmed(state.newestLevel()).isEmpty()) {
+                    driver.stop();
+                }
             } else if (group.leadingTerm() > 0) {
                 attempt(group.options());
             }
@@ -60,8 +70,34 @@ final class GroupUpgrader<C> {
         tried = true;
     }
 
+    /** Throws if a command would raise the group to a level that a member may not support. */
+    void checkSupported(C command, WriteOptions options) {
+        int needed = state.levelOf(command);
+        if (needed <= Math.max(state.appliedLevel(), state.levelOf(upgrade))
+                || needed <= group.group().read(Consistency.LINEARIZABLE, options.timeout(), state::appliedLevel)) {
+            return;
+        }
+        Optional<String> member = unconfirmed(needed);
+        if (member.isPresent()) {
+            // The answer may be on its way, or be from before the member's restart.
+            Waits.doneUninterruptibly(group.host(), new CompletableFuture<>(), ASK_AGAIN_AFTER);
+            member = unconfirmed(needed);
+        }
+        if (member.isPresent()) {
+            throw new ServiceException(
+                    "MUSTER-0814",
+                    ServiceException.Reason.UNAVAILABLE,
+                    "this operation of the " + state.kind() + " needs command level " + needed + ", but member '"
+                            + member.get() + "' is absent or runs an older release: start or upgrade it, or remove it");
+        }
+    }
+
+    private Optional<String> unconfirmed(int level) {
+        return levels.unconfirmed(group.node().glance(group.group().name()).members(), level);
+    }
+
     private boolean reached() {
-        return state.appliedLevel() >= state.newestLevel();
+        return state.appliedLevel() >= state.levelOf(upgrade);
     }
 
     private void attempt(WriteOptions options) {
@@ -79,7 +115,7 @@ final class GroupUpgrader<C> {
     }
 
     private boolean allConfirm(ClusterStatus status) {
-        Optional<String> unconfirmed = levels.unconfirmed(status.members());
+        Optional<String> unconfirmed = levels.unconfirmed(status.members(), state.levelOf(upgrade));
         if (unconfirmed.isPresent()
                 && !warned
                 && !Waits.left(group.host(), warnAt).isPositive()) {

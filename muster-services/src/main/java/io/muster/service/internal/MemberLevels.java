@@ -36,22 +36,27 @@ public final class MemberLevels {
 
     /** Returns a member that has not confirmed the level, after a short wait for the answers. */
     public Optional<String> unconfirmed(List<Member> members) {
+        return unconfirmed(members, level);
+    }
+
+    /** Returns a member that has not confirmed a level, which may be below that of this build. */
+    Optional<String> unconfirmed(List<Member> members, int needed) {
         List<String> others = members.stream()
                 .filter(member ->
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
                 .map(Member::id)
                 .toList();
-        Map<String, CompletableFuture<byte[]>> round = ask(others);
+        Map<String, CompletableFuture<byte[]>> round = ask(others, needed);
         Waits.doneUninterruptibly(
                 node.host(), CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new)), WAIT);
         return round.entrySet().stream()
-                .filter(answer -> !confirms(answer.getValue()))
+                .filter(answer -> !confirms(answer.getValue(), needed))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
     /** An answer may be slower than the wait, so a later call takes it. */
-    private synchronized Map<String, CompletableFuture<byte[]>> ask(List<String> members) {
+    private synchronized Map<String, CompletableFuture<byte[]>> ask(List<String> members, int needed) {
         boolean due = !Waits.left(node.host(), nextRound).isPositive();
         if (due) {
             nextRound = Waits.deadline(node.host(), ASK_EVERY);
@@ -59,7 +64,7 @@ public final class MemberLevels {
         Map<String, CompletableFuture<byte[]>> next = new TreeMap<>();
         for (String member : members) {
             CompletableFuture<byte[]> known = answers.get(member);
-            if (known == null || (due && known.isDone() && !confirms(known))) {
+            if (known == null || (due && known.isDone() && !confirms(known, needed))) {
                 known = node.requests().send(member, topic, new byte[0], Driver.IDLE);
             }
             next.put(member, known);
@@ -68,7 +73,7 @@ public final class MemberLevels {
         return next;
     }
 
-    private boolean confirms(CompletableFuture<byte[]> answer) {
-        return answer.isDone() && !answer.isCompletedExceptionally() && answer.join()[0] >= level;
+    private static boolean confirms(CompletableFuture<byte[]> answer, int needed) {
+        return answer.isDone() && !answer.isCompletedExceptionally() && answer.join()[0] >= needed;
     }
 }

@@ -35,7 +35,7 @@ public final class ServiceGroup<C, R> {
     }
 
     /**
-     * Starts to raise the group to this build's command level, and returns the action that stops it.
+     * Starts to raise the group to the level of a command, and returns the action that stops it.
      *
      * @param upgrade a command of that level without an effect of its own
      */
@@ -91,6 +91,7 @@ public final class ServiceGroup<C, R> {
         GroupUpgrader<C> known = upgrader;
         if (known != null) {
             known.beforeWrite(options);
+            known.checkSupported(command, options);
         }
         return callAtAnyLevel(command, options);
     }

@@ -66,6 +66,10 @@ public final class ServiceState<C, R> implements CommandHandler {
         return (int) Math.max(1, publishedLevel);
     }
 
+    int levelOf(C command) {
+        return logic.level(command);
+    }
+
     int newestLevel() {
         return logic.level();
     }

@@ -72,4 +72,13 @@ public interface Locks {
     default RateLimiter rateLimiter(String name, Rate rate) {
         throw new UnsupportedOperationException(getClass().getName() + " has no rate limiters");
     }
+
+    /**
+     * {@return the read-write lock with the given name, without contacting the cluster}
+     *
+     * @param name 1 to 255 characters; {@link #lock} with this name is the write lock
+     */
+    default ClusterReadWriteLock readWriteLock(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no read-write locks");
+    }
 }

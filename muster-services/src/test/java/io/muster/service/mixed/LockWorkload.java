@@ -3,6 +3,7 @@ package io.muster.service.mixed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.service.Services;
+import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.Held;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,13 +13,14 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 
-/** Clients that compete for two locks. No hold is valid once a later one is, and each grant has a larger token. */
+/** Readers and writers of two locks. No hold is valid once a later one that excludes it is, and tokens grow. */
 final class LockWorkload implements Workload {
     private static final List<String> LOCKS = List.of("left", "right");
     private static final Duration STEP = Duration.ofMillis(100);
 
     private final Tally tally;
     private final Map<String, Long> newestTokens = new TreeMap<>();
+    private final Map<String, Long> newestWriters = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
 
     LockWorkload(Tally tally) {
@@ -27,7 +29,7 @@ final class LockWorkload implements Workload {
 
     @Override
     public List<String> outcomes() {
-        return List.of("lock: released", "lock: lost", "lock: timed out");
+        return List.of("lock: released", "lock: lost", "lock: timed out", "lock: shared");
     }
 
     @Override
@@ -35,9 +37,13 @@ final class LockWorkload implements Workload {
         String name = LOCKS.get(random.nextInt(LOCKS.size()));
         // Some holds outlast the lease.
         int steps = random.nextInt(4) == 0 ? 40 : 3;
+        boolean read = random.nextBoolean();
         return services -> {
-            try (Held held = services.locks().lock(name).acquire(Duration.ofSeconds(2))) {
-                tally.count(hold(services, name, held, steps) ? "lock: released" : "lock: lost");
+            ClusterLock lock = read
+                    ? services.locks().readWriteLock(name).readLock()
+                    : services.locks().lock(name);
+            try (Held held = lock.acquire(Duration.ofSeconds(2))) {
+                tally.count(hold(services, name, held, read, steps) ? "lock: released" : "lock: lost");
             } catch (TimeoutException e) {
                 tally.count("lock: timed out");
             }
@@ -45,16 +51,21 @@ final class LockWorkload implements Workload {
     }
 
     /** No time passes between {@code valid()} and the comparison, so even a paused holder must see the newest token. */
-    private boolean hold(Services services, String name, Held held, int steps) throws InterruptedException {
+    private boolean hold(Services services, String name, Held held, boolean read, int steps)
+            throws InterruptedException {
         for (int step = 0; step < steps; step++) {
             if (!held.valid()) {
                 return false;
             }
-            long newest = newestTokens.getOrDefault(name, 0L);
-            if (step == 0 ? held.token() <= newest : held.token() != newest) {
+            if (read && newestTokens.getOrDefault(name, 0L) > held.token()) {
+                tally.count("lock: shared");
+            }
+            long newest = (read ? newestWriters : newestTokens).getOrDefault(name, 0L);
+            if ((read || step == 0) ? held.token() <= newest : held.token() != newest) {
                 violations.add(services.node().id() + " holds " + name + " with " + held.token() + " after " + newest);
             }
             newestTokens.merge(name, held.token(), Math::max);
+            newestWriters.merge(name, read ? 0 : held.token(), Math::max);
             services.node().host().sleep(STEP);
         }
         return true;

@@ -58,7 +58,8 @@ final class MixedRun {
                 new LockWorkload(tally),
                 new RateLimiterWorkload(tally),
                 new ScheduleWorkload(tally),
-                new CollectionWorkload(keys, tally));
+                new CollectionWorkload(keys, tally),
+                new CoordinationWorkload(keys, tally));
     }
 
     /**

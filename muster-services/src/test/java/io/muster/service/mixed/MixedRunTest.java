@@ -95,6 +95,7 @@ class MixedRunTest {
         assertFails(new WorkflowWorkload(Keys.OMITTED, new Tally()), "the result of order");
         assertFails(new ChangeStreamWorkload(Keys.OMITTED, new Tally()), "the change stream");
         assertFails(new CollectionWorkload(Keys.OMITTED, new Tally()), "the counter");
+        assertFails(new CoordinationWorkload(Keys.OMITTED, new Tally()), "the deliveries");
     }
 
     private static void assertFails(Workload workload, String finding) {

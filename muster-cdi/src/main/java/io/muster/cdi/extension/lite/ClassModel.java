@@ -15,7 +15,6 @@ import jakarta.enterprise.lang.model.AnnotationTarget;
 import jakarta.enterprise.lang.model.declarations.ClassInfo;
 import jakarta.enterprise.lang.model.declarations.MethodInfo;
 import jakarta.enterprise.lang.model.types.Type;
-import jakarta.inject.Named;
 import jakarta.inject.Provider;
 import java.util.HashSet;
 import java.util.List;
@@ -98,8 +97,8 @@ final class ClassModel {
         return type.isClass() ? known(() -> type.asClass().declaration().name()).orElse("") : "";
     }
 
-    /** Returns the name and the type of the collection or topic that an injection point wants. */
-    static Optional<Map.Entry<String, Type>> collection(InjectionPointInfo point) {
+    /** Returns the name and the type of the collection or topic that an injection point names with a qualifier. */
+    static Optional<Map.Entry<String, Type>> collection(InjectionPointInfo point, Class<?> naming) {
         boolean lookup =
                 List.of(Instance.class.getName(), Provider.class.getName()).contains(nameOf(point.type()));
         Type type = lookup && point.type().isParameterizedType()
@@ -113,7 +112,7 @@ final class ClassModel {
             return Optional.empty();
         }
         return point.qualifiers().stream()
-                .filter(qualifier -> qualifier.name().equals(Named.class.getName()))
+                .filter(qualifier -> qualifier.name().equals(naming.getName()))
                 .map(named -> text(named, AnnotationMember.VALUE, ""))
                 .map(name -> name.isEmpty() && point.declaration().isField()
                         ? point.declaration().asField().name()

@@ -1,10 +1,12 @@
 package io.muster.cdi.extension.lite;
 
 import io.muster.MusterNode;
+import io.muster.cdi.ReadOnly;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.cdi.extension.Routed;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
 import io.muster.cdi.health.GroupChecks;
+import io.muster.cdi.service.NamedBean;
 import jakarta.decorator.Decorator;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
@@ -42,6 +44,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
     private final Map<String, ClassInfo> beans = new TreeMap<>();
     private final Set<String> groups = new TreeSet<>();
     private final Map<String, Type> collections = new TreeMap<>();
+    private final Map<String, Type> readOnlyCollections = new TreeMap<>();
 
     /** Called by the container. */
     public MusterBuildExtension() {}
@@ -122,7 +125,10 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         ClassModel.replicated(type)
                 .ifPresent(annotation -> groups.add(ClassModel.text(annotation, "group", MusterNode.DEFAULT_GROUP)));
         for (InjectionPointInfo point : bean.injectionPoints()) {
-            ClassModel.collection(point).ifPresent(named -> collections.putIfAbsent(named.getKey(), named.getValue()));
+            ClassModel.collection(point, ReadOnly.class)
+                    .ifPresent(named -> readOnlyCollections.putIfAbsent(named.getKey(), named.getValue()));
+            ClassModel.collection(point, Named.class)
+                    .ifPresent(named -> collections.putIfAbsent(named.getKey(), named.getValue()));
         }
     }
 
@@ -134,15 +140,21 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
                 .type(LiteApplication.class)
                 .withParam(LiteApplication.Creator.CLASSES, beans.keySet().toArray(String[]::new))
                 .createWith(LiteApplication.Creator.class);
-        collections.forEach((name, type) -> components
-                .addBean(ClassModel.collectionClass(type))
-                .type(type)
-                .qualifier(NamedLiteral.of(name))
-                .scope(ApplicationScoped.class)
-                .withParam(CollectionCreator.NAME, name)
-                .createWith(CollectionCreator.class));
+        collections.forEach((name, type) -> addCollection(components, name, type, false));
+        readOnlyCollections.forEach((name, type) -> addCollection(components, name, type, true));
         if (!MusterExtension.lacksApi("io.muster.cdi.health.ReadinessCheck")) {
             GroupChecks.add(components, MusterExtension.furtherGroups(groups));
         }
+    }
+
+    private static void addCollection(SyntheticComponents components, String name, Type type, boolean readOnly) {
+        components
+                .addBean(ClassModel.collectionClass(type))
+                .type(type)
+                .qualifier(NamedBean.qualifier(name, readOnly))
+                .scope(ApplicationScoped.class)
+                .withParam(CollectionCreator.NAME, name)
+                .withParam(CollectionCreator.READ_ONLY, readOnly)
+                .createWith(CollectionCreator.class);
     }
 }

@@ -1,12 +1,16 @@
 package io.muster.service.collection.internal;
 
 import io.muster.codec.Codecs;
+import io.muster.service.collection.ClusterBarrier;
+import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedMultimap;
 import io.muster.service.collection.ReplicatedObject;
 import io.muster.service.collection.ReplicatedOnce;
 import io.muster.service.collection.ReplicatedPriorityQueue;
+import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
 import java.lang.reflect.ParameterizedType;
@@ -21,14 +25,18 @@ import java.util.stream.Stream;
 /** Checks the generic types of collections and builds their codecs. This class is thread-safe. */
 public final class CollectionTypes {
     /** These names are stored. */
-    private static final Map<Class<?>, String> KINDS = Map.of(
-            ReplicatedMap.class, "map",
-            ReplicatedSet.class, "set",
-            ReplicatedList.class, "list",
-            ReplicatedPriorityQueue.class, "queue",
-            ReplicatedRef.class, "ref",
-            ReplicatedOnce.class, "once",
-            ReplicatedCounter.class, "counter");
+    private static final Map<Class<?>, String> KINDS = Map.ofEntries(
+            Map.entry(ReplicatedMap.class, "map"),
+            Map.entry(ReplicatedMultimap.class, "multimap"),
+            Map.entry(ReplicatedSet.class, "set"),
+            Map.entry(ReplicatedList.class, "list"),
+            Map.entry(ReplicatedRef.class, "ref"),
+            Map.entry(ReplicatedOnce.class, "once"),
+            Map.entry(ReplicatedCounter.class, "counter"),
+            Map.entry(ReplicatedPriorityQueue.class, "queue"),
+            Map.entry(ReplicatedQueue.class, "fifo"),
+            Map.entry(ClusterLatch.class, "latch"),
+            Map.entry(ClusterBarrier.class, "barrier"));
 
     private final Codecs codecs = new Codecs();
     private final Map<List<Type>, Shape> shapes = new ConcurrentHashMap<>();
@@ -63,23 +71,37 @@ public final class CollectionTypes {
             throw new IllegalArgumentException(kind.getSimpleName()
                     + " is not a collection with its type arguments. Write a type such as ReplicatedMap<String, Long>");
         }
+        String name = Objects.requireNonNull(KINDS.get(kind));
         if (arguments.length == 0) {
             Element<Long> numbers = new Element<>(codecs, Long.class, "value");
-            return new Shape("counter", access -> new CounterView(new RefView<>(new Slots<>(access, numbers))));
+            return new Shape(name, access -> switch (name) {
+                case "latch" -> new LatchView(access);
+                case "barrier" -> new BarrierView(access);
+                default -> new CounterView(new RefView<>(new Slots<>(access, numbers)));
+            });
         }
         boolean keyed = arguments.length == 2 || kind == ReplicatedSet.class;
         if (keyed) {
             Element.checkKey(arguments[0], 0);
         }
+        if (kind == ReplicatedMultimap.class) {
+            try {
+                Element.checkKey(arguments[1], 0);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("a multimap compares its values as keys, and " + e.getMessage(), e);
+            }
+        }
         Element<Object> first = new Element<>(codecs, arguments[0], keyed ? "key" : "value");
         Element<Object> last = new Element<>(codecs, arguments[arguments.length - 1], "value");
         Element<Boolean> flags = new Element<>(codecs, Boolean.class, "value");
-        String name = Objects.requireNonNull(KINDS.get(kind));
+
         return new Shape(
                 name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",
                 access -> switch (name) {
                     case "map" -> new MapView<>(new Keys<>(access, first), new Slots<>(access, last));
                     case "set" -> new SetView<>(new MapView<>(new Keys<>(access, first), new Slots<>(access, flags)));
+                    case "multimap" -> MultimapView.of(access, first, last);
+                    case "fifo" -> new FifoView<>(access, last);
                     case "list" -> new ListView<>(access, last);
                     case "queue" -> new QueueView<>(access, new Keys<>(access, first), last);
                     case "ref" -> new RefView<>(new Slots<>(access, last));

@@ -12,6 +12,8 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,20 +25,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the group of all collections
  * @param table this node's replica, for queries
+ * @param waiters the waiting calls of this node
  * @param maxBytes the bound of all collections together
  * @param name the name of the collection
  * @param type its kind and the names of its types
  * @param level the consistency of reads
  * @param writable false for a read-only view
+ * @param maxSize the size beyond which a write to a map evicts entries
  */
 record DataAccess(
         ServiceGroup<DataCommand, DataReply> group,
         DataTable table,
+        Waiters waiters,
         long maxBytes,
         String name,
         String type,
         Consistency level,
-        boolean writable) {
+        boolean writable,
+        int maxSize) {
+    static final int UNBOUNDED = Integer.MAX_VALUE;
     static final int PAGE_ENTRIES = 256;
     static final int PAGE_BYTES = 1 << 20;
 
@@ -44,7 +51,14 @@ record DataAccess(
     private static final Duration TTL_MAX = Duration.ofDays(36_525);
 
     DataAccess readOnly() {
-        return new DataAccess(group, table, maxBytes, name, type, level, false);
+        return new DataAccess(group, table, waiters, maxBytes, name, type, level, false, maxSize);
+    }
+
+    DataAccess bounded(int size) {
+        if (size < 1) {
+            throw new IllegalArgumentException("a size bound of " + size + " for '" + name + "': use 1 or more");
+        }
+        return new DataAccess(group, table, waiters, maxBytes, name, type, level, writable, size);
     }
 
     DataAccess at(Consistency other) {
@@ -52,7 +66,7 @@ record DataAccess(
             throw new IllegalArgumentException(
                     "a collection cannot be read at level " + other + ": use LINEARIZABLE, LEASE or LOCAL");
         }
-        return new DataAccess(group, table, maxBytes, name, type, other, writable);
+        return new DataAccess(group, table, waiters, maxBytes, name, type, other, writable, maxSize);
     }
 
     /** Runs a query on a collection whose entries have no time to live. */
@@ -149,17 +163,38 @@ record DataAccess(
         return row == null ? null : row.value();
     }
 
+    /** Iterates over the entries, each converted by a function. */
+    <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
+        return new Pages<DataReply.Item>(last -> readLive(null, expired -> {
+                    NavigableSet<Bytes> all = table.keys(name);
+                    return Pages.take(
+                            Pages.lazily(last == null ? all : all.tailSet(last.key(), false))
+                                    .filter(key -> !expired.contains(key))
+                                    .map(key -> new DataReply.Item(
+                                            key, table.require(name, key).value(), 0)),
+                            item -> item.key().size() + item.value().size());
+                }))
+                .decoded(decode, item -> update(item.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
+    }
+
     DataReply write(DataCommand.Typed command) {
         return write(command, group.options());
     }
 
     DataReply write(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
-        DataReply reply = group.call(command, options);
+        DataReply reply = group.call(withBound(command), options);
         if (reply instanceof DataReply.WrongType wrong) {
             throw wrongType(wrong.type());
         }
         return reply;
+    }
+
+    private DataCommand.Typed withBound(DataCommand.Typed command) {
+        boolean removes = command instanceof DataCommand.Update update && update.value() == null;
+        return maxSize != UNBOUNDED && !removes && command instanceof DataCommand.MapWrite write
+                ? new DataCommand.Bounded(write, maxSize)
+                : command;
     }
 
     void checkWritable() {
@@ -224,10 +259,14 @@ record DataAccess(
     }
 
     static long millis(Duration ttl) {
-        if (ttl.compareTo(Duration.ofMillis(1)) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-            throw new IllegalArgumentException("a time to live of " + ttl + ": use 1 millisecond to 100 years");
+        return millis("time to live", ttl);
+    }
+
+    static long millis(String what, Duration time) {
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(TTL_MAX) > 0) {
+            throw new IllegalArgumentException("a " + what + " of " + time + ": use 1 millisecond to 100 years");
         }
-        return ttl.toMillis();
+        return time.toMillis();
     }
 
     /** Returns a check that ends an optimistic loop after {@code muster.write.timeout}. */

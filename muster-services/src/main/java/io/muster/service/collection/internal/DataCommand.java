@@ -27,8 +27,11 @@ sealed interface DataCommand {
         String type();
     }
 
+    /** A command that can add entries to a map. */
+    sealed interface MapWrite extends Typed {}
+
     /** The unconditional form of {@link Update}, which is shorter. */
-    record Put(String name, String type, Bytes key, Bytes value) implements Typed {}
+    record Put(String name, String type, Bytes key, Bytes value) implements MapWrite {}
 
     /** Puts a value, or removes the key if the value is null, provided that the condition holds. */
     record Update(
@@ -38,7 +41,7 @@ sealed interface DataCommand {
             Condition when,
             Bytes expected,
             @Nullable Bytes value,
-            long ttlMillis) implements Typed {}
+            long ttlMillis) implements MapWrite {}
 
     enum Condition {
         ALWAYS,
@@ -49,7 +52,7 @@ sealed interface DataCommand {
         SAME_HASH
     }
 
-    record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements Typed {}
+    record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements MapWrite {}
 
     record Clear(String name, String type) implements Typed {}
 
@@ -80,4 +83,61 @@ sealed interface DataCommand {
     record Poll(String name, String type, boolean highest) implements Typed {}
 
     record RemoveRange(String name, String type, long lowest, long highest) implements Typed {}
+
+    /** Applies a write, and then evicts the least recently written entries beyond a size. */
+    @Added(level = 3)
+    record Bounded(MapWrite write, int maxSize) implements Typed {
+        @Override
+        public String name() {
+            return write.name();
+        }
+
+        @Override
+        public String type() {
+            return write.type();
+        }
+    }
+
+    /** Puts several items of a priority queue. */
+    @Added(level = 3)
+    record OfferAll(String name, String type, List<DataReply.Item> items) implements Typed {}
+
+    /** Replaces the value of a present item, provided that it has the hash if one is given. */
+    @Added(level = 3)
+    record SetValue(
+            String name, String type, Bytes key, @Nullable Bytes expectedHash, Bytes value) implements Typed {}
+
+    /** Removes the entries whose keys start with some bytes. */
+    @Added(level = 3)
+    record RemovePrefix(String name, String type, Bytes prefix) implements Typed {}
+
+    /** Appends elements to a queue with acknowledgements. */
+    @Added(level = 3)
+    record Enqueue(String name, String type, List<Bytes> values) implements Typed {}
+
+    /** Delivers the oldest available element for a time. */
+    @Added(level = 3)
+    record Take(String name, String type, long millis) implements Typed {}
+
+    /** Ends or extends the delivery with this token. */
+    @Added(level = 3)
+    record Settle(String name, String type, Bytes key, long token, Settlement how, long millis) implements Typed {}
+
+    enum Settlement {
+        ACKNOWLEDGE,
+        RELEASE,
+        EXTEND
+    }
+
+    /** Sets the count of a latch that has none. */
+    @Added(level = 3)
+    record SetCount(String name, String type, int count) implements Typed {}
+
+    /** Decrements a latch; once for each party, unless the party is empty. */
+    @Added(level = 3)
+    record CountDown(String name, String type, Bytes party) implements Typed {}
+
+    /** Adds a call to a barrier or keeps it there. The reply is the token of its round, or 0 while it waits. */
+    @Added(level = 3)
+    record Arrive(String name, String type, Bytes call, Bytes party, int parties) implements Typed {}
 }

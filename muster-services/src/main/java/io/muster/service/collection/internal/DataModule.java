@@ -3,13 +3,17 @@ package io.muster.service.collection.internal;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.service.collection.ClusterBarrier;
+import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedMultimap;
 import io.muster.service.collection.ReplicatedObject;
 import io.muster.service.collection.ReplicatedOnce;
 import io.muster.service.collection.ReplicatedPriorityQueue;
+import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
 import io.muster.service.internal.Names;
@@ -32,7 +36,13 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     private volatile @Nullable Running running;
 
     private record Running(
-            ServiceGroup<DataCommand, DataReply> group, long maxBytes, Runnable stopUpgrade, TimerDriver timers) {}
+            ServiceGroup<DataCommand, DataReply> group,
+            long maxBytes,
+            Runnable stopUpgrade,
+            TimerDriver timers,
+            Waiters waiters,
+            Runnable unsubscribe,
+            CollectionGauges gauges) {}
 
     @Override
     public Map<String, CommandHandler> handlers() {
@@ -46,11 +56,15 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 .number(ConfigKeys.named("muster.collections.max-bytes"))
                 .orElseThrow();
         node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
+        Waiters waiters = new Waiters(node, state.table());
         running = new Running(
                 group,
                 maxBytes,
                 group.startUpgrade(new DataCommand.Upgrade()),
-                TimerDriver.start(group, new DataCommand.Tick()));
+                TimerDriver.start(group, new DataCommand.Tick()),
+                waiters,
+                node.host().system().withCallbacks(() -> group.subscribe(waiters::onNotice, waiters::wakeAll)),
+                new CollectionGauges(node.telemetry(), state.table()));
     }
 
     private Running running() {
@@ -61,18 +75,24 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     public void stop() {
         running().stopUpgrade().run();
         running().timers().stop();
+        running().waiters().stop();
+        running().unsubscribe().run();
     }
 
     private ReplicatedObject<?> view(String name, CollectionTypes.Shape shape) {
-        return shape.view()
+        ReplicatedObject<?> view = shape.view()
                 .apply(new DataAccess(
                         running().group(),
                         state.table(),
+                        running().waiters(),
                         running().maxBytes(),
                         Names.check("collection", name),
                         shape.type(),
                         Consistency.LINEARIZABLE,
-                        true));
+                        true,
+                        DataAccess.UNBOUNDED));
+        running().gauges().add(view);
+        return view;
     }
 
     @Override
@@ -120,6 +140,28 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     @Override
     public ReplicatedCounter counter(String name) {
         return (ReplicatedCounter) of(name, ReplicatedCounter.class);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from this class
+    public <E> ReplicatedQueue<E> queue(String name, Class<E> elementType) {
+        return (ReplicatedQueue<E>) view(name, types.shape(ReplicatedQueue.class, elementType));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // built from these classes
+    public <K, V> ReplicatedMultimap<K, V> multimap(String name, Class<K> keyType, Class<V> valueType) {
+        return (ReplicatedMultimap<K, V>) view(name, types.shape(ReplicatedMultimap.class, keyType, valueType));
+    }
+
+    @Override
+    public ClusterLatch latch(String name) {
+        return (ClusterLatch) of(name, ClusterLatch.class);
+    }
+
+    @Override
+    public ClusterBarrier barrier(String name) {
+        return (ClusterBarrier) of(name, ClusterBarrier.class);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.service.collection.internal;
 
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -22,4 +23,12 @@ sealed interface DataReply {
 
     /** The collection has this other type. */
     record WrongType(String type) implements DataReply {}
+
+    /** An element of a queue was taken. */
+    @Added(level = 3)
+    record Delivered(Bytes key, Bytes value, long token, int attempt) implements DataReply {}
+
+    /** The barrier waits for this other number of parties. */
+    @Added(level = 3)
+    record OtherParties(int parties) implements DataReply {}
 }

@@ -1,6 +1,7 @@
 package io.muster.service.collection.internal;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Added;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
@@ -21,6 +22,9 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     private final DataTable table = new DataTable(tables);
     private final ListRows lists = new ListRows(table);
     private final Counter arrivals = tables.counter("arrivals");
+    private final QueueRows queues = new QueueRows(table, arrivals, tables.tokens());
+    private final LatchRows latches = new LatchRows(table);
+    private final BarrierRows barriers = new BarrierRows(table, arrivals, tables.tokens());
     private final TypeCodec<Long> numbers = ServiceCodecs.of(Long.class);
 
     DataTable table() {
@@ -34,22 +38,28 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return 2;
+        return 3;
     }
 
     @Override
     public int level(DataCommand command) {
-        return command instanceof DataCommand.Upgrade
-                        || (command instanceof DataCommand.Update it && it.when() == DataCommand.Condition.SAME_HASH)
-                ? 2
-                : 1;
+        Added added = command.getClass().getAnnotation(Added.class);
+        if (added != null) {
+            return added.level();
+        }
+        return command instanceof DataCommand.Update it && it.when() == DataCommand.Condition.SAME_HASH ? 2 : 1;
     }
 
     @Override
     public DataReply apply(DataCommand command, ApplyContext context) {
         if (tables.level() >= 2) {
             table.advanceTo(context);
+            queues.returnOverdue(context);
         }
+        return execute(command, context);
+    }
+
+    private DataReply execute(DataCommand command, ApplyContext context) {
         String other = command instanceof DataCommand.Typed typed ? table.otherType(typed.name(), typed.type()) : null;
         if (other != null) {
             return new DataReply.WrongType(other);
@@ -69,6 +79,20 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Offer offer -> offer(offer, context);
             case DataCommand.Poll poll -> poll(poll.name(), poll.highest(), context);
             case DataCommand.RemoveRange range -> removeRange(range, context);
+            case DataCommand.Bounded bounded -> bounded(bounded, context);
+            case DataCommand.OfferAll all -> offerAll(all, context);
+            case DataCommand.SetValue set -> setValue(set, context);
+            case DataCommand.RemovePrefix remove ->
+                table.removeAll(
+                        remove.name(),
+                        table.keysWithPrefix(remove.name(), remove.prefix()).toList(),
+                        context);
+            case DataCommand.Enqueue enqueue -> queues.enqueue(enqueue, context);
+            case DataCommand.Take take -> queues.take(take, context);
+            case DataCommand.Settle settle -> queues.settle(settle, context);
+            case DataCommand.SetCount set -> latches.setCount(set, context);
+            case DataCommand.CountDown down -> latches.countDown(down, context);
+            case DataCommand.Arrive arrive -> barriers.arrive(arrive, context);
         };
     }
 
@@ -95,6 +119,12 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
                 value == null
                         ? table.remove(update.name(), update.key(), context)
                         : table.put(update, update.key(), value, update.ttlMillis(), context));
+    }
+
+    private DataReply bounded(DataCommand.Bounded bounded, ApplyContext context) {
+        DataReply reply = execute(bounded.write(), context);
+        table.evict(bounded.name(), bounded.maxSize(), context);
+        return reply;
     }
 
     private DataReply putAll(DataCommand.PutAll all, ApplyContext context) {
@@ -138,6 +168,29 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
                 new DataTable.Row(value, table.versionOf(context.index()), offer.priority(), arrival),
                 context);
         return table.keys(offer.name()).size() > offer.capacity() ? poll(offer.name(), false, context) : DONE;
+    }
+
+    private DataReply offerAll(DataCommand.OfferAll all, ApplyContext context) {
+        for (DataReply.Item item : all.items()) {
+            offer(
+                    new DataCommand.Offer(
+                            all.name(), all.type(), item.key(), item.value(), item.priority(), Integer.MAX_VALUE),
+                    context);
+        }
+        return DONE;
+    }
+
+    private DataReply setValue(DataCommand.SetValue set, ApplyContext context) {
+        DataTable.Row row = table.find(set.name(), set.key());
+        if (row == null) {
+            return new DataReply.Unchanged(null);
+        }
+        if (set.expectedHash() != null && !row.value().hash().equals(set.expectedHash())) {
+            return new DataReply.Unchanged(row.value());
+        }
+        long version = table.versionOf(context.index());
+        table.put(set, set.key(), new DataTable.Row(set.value(), version, row.priority(), row.arrival()), context);
+        return DONE;
     }
 
     private DataReply poll(String name, boolean highest, ApplyContext context) {

@@ -1,16 +1,19 @@
 package io.muster.service.collection.internal;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of all collections, with what is derived from them. An empty collection leaves nothing behind. */
@@ -31,9 +35,10 @@ final class DataTable {
     private final Table<String, Header> headers;
     private final Table<EntryId, Row> rows;
     private final Timers<EntryId> expiry;
+    private final Timers<EntryId> redelivery;
     private final Counter lastEmptied;
     private final Recoveries recoveries;
-    private final Map<String, Content> contents = new HashMap<>();
+    private final Map<String, Content> contents = new ConcurrentHashMap<>();
     /** Local to this replica: the number of watchers of each name. Other changes need no notice. */
     private final Map<String, Integer> watched = new ConcurrentHashMap<>();
 
@@ -44,8 +49,38 @@ final class DataTable {
 
     record EntryId(String name, Bytes key) {}
 
-    /** The arrival is positive for the items of a queue, and otherwise 0. */
-    record Row(Bytes value, long version, long priority, long arrival) {}
+    /** The arrival is positive in queues and barriers, and otherwise 0. Only {@link QueueRows} counts deliveries. */
+    record Row(
+            Bytes value,
+            long version,
+            long priority,
+            long arrival,
+            @Added(level = 3) int deliveries) {
+        Row(Bytes value, long version, long priority, long arrival) {
+            this(value, version, priority, arrival, 0);
+        }
+
+        boolean taken() {
+            return deliveries > 0 && priority != QueueRows.AVAILABLE;
+        }
+    }
+
+    /** The totals of one collection. */
+    record Usage(int entries, long bytes, int taken) {
+        static final Usage NONE = new Usage(0, 0, 0);
+
+        Usage plus(int sign, Bytes key, @Nullable Row row) {
+            return row == null
+                    ? this
+                    : new Usage(entries + sign, bytes + sign * weight(key, row), taken + (row.taken() ? sign : 0));
+        }
+    }
+
+    /** A position in the order of eviction. */
+    private record Age(long version, Bytes key) {
+        static final Comparator<Age> OLDEST_FIRST =
+                Comparator.comparingLong(Age::version).thenComparing(Age::key);
+    }
 
     /** The notice of a change. */
     record Changed(String name, Bytes key, Bytes value, boolean removed, boolean expired, long version) {}
@@ -63,12 +98,18 @@ final class DataTable {
         final NavigableSet<Bytes> keys = new TreeSet<>();
         final NavigableMap<Rank, Bytes> ranks = new TreeMap<>();
         long lastPut;
+        volatile Usage usage = Usage.NONE;
+
+        /** Built at the first eviction, so that other maps do not pay for it. */
+        @Nullable
+        NavigableSet<Age> ages;
     }
 
     DataTable(Tables tables) {
         headers = tables.table("collections", String.class, Header.class);
         rows = tables.table("entries", EntryId.class, Row.class);
         expiry = tables.timers("expiry", EntryId.class);
+        redelivery = tables.timers("redelivery", EntryId.class);
         lastEmptied = tables.counter("emptied");
         recoveries = new Recoveries(tables);
         rows.index(this::index);
@@ -77,6 +118,11 @@ final class DataTable {
     private void index(EntryId id, @Nullable Row before, @Nullable Row after) {
         Content content = contents.computeIfAbsent(id.name(), name -> new Content());
         bytes.addAndGet(weight(id.key(), after) - weight(id.key(), before));
+        Usage without = content.usage.plus(-1, id.key(), before);
+        content.usage = without.plus(1, id.key(), after);
+        if (before != null && content.ages != null) {
+            content.ages.remove(new Age(before.version(), id.key()));
+        }
         if (before != null && before.arrival() > 0) {
             content.ranks.remove(new Rank(before.priority(), before.arrival()));
         }
@@ -90,6 +136,9 @@ final class DataTable {
         content.lastPut = Math.max(content.lastPut, after.version());
         if (before == null) {
             content.keys.add(id.key());
+        }
+        if (content.ages != null) {
+            content.ages.add(new Age(after.version(), id.key()));
         }
         if (after.arrival() > 0) {
             content.ranks.put(new Rank(after.priority(), after.arrival()), id.key());
@@ -105,6 +154,17 @@ final class DataTable {
     /** Returns the estimated size of all collections. Any thread may call it. */
     long bytes() {
         return bytes.get();
+    }
+
+    /** Any thread may call this method. */
+    Usage usage(String name) {
+        Content content = contents.get(name);
+        return content == null ? Usage.NONE : content.usage;
+    }
+
+    /** Returns the times at which taken elements return to their queues. */
+    Timers<EntryId> redelivery() {
+        return redelivery;
     }
 
     void watch(String name, int change) {
@@ -144,6 +204,13 @@ final class DataTable {
         return content == null ? Collections.emptyNavigableSet() : content.keys;
     }
 
+    Stream<Bytes> keysWithPrefix(String name, Bytes prefix) {
+        int length = prefix.size();
+        return Pages.lazily(keys(name).tailSet(prefix, true))
+                .takeWhile(key ->
+                        key.size() >= length && Arrays.equals(key.array(), 0, length, prefix.array(), 0, length));
+    }
+
     NavigableMap<Rank, Bytes> ranks(String name) {
         Content content = contents.get(name);
         return content == null ? Collections.emptyNavigableMap() : content.ranks;
@@ -155,10 +222,46 @@ final class DataTable {
         if (before == null && headers.find(command.name()) == null) {
             headers.put(command.name(), new Header(command.type(), 0));
         }
-        if (watched.containsKey(command.name())) {
-            context.publish(new Changed(command.name(), key, row.value(), false, false, row.version()));
-        }
+        announce(command.name(), key, row, context);
         return before;
+    }
+
+    /** Gives a present entry another priority. */
+    void reprioritize(EntryId id, long priority, int moreDeliveries, ApplyContext context) {
+        Row before = rows.require(id);
+        int deliveries = (int) Math.min(Integer.MAX_VALUE, (long) before.deliveries() + moreDeliveries);
+        Row row = new Row(before.value(), versionOf(context.index()), priority, before.arrival(), deliveries);
+        rows.put(id, row);
+        announce(id.name(), id.key(), row, context);
+    }
+
+    private void announce(String name, Bytes key, Row row, ApplyContext context) {
+        if (watched.containsKey(name)) {
+            context.publish(new Changed(name, key, row.value(), false, false, row.version()));
+        }
+    }
+
+    void expireAfter(EntryId id, Duration ttl, ApplyContext context) {
+        expiry.set(id, context.time().plus(ttl));
+    }
+
+    /** Removes the least recently written entries beyond a size. */
+    void evict(String name, int maxSize, ApplyContext context) {
+        Content content = contents.get(name);
+        if (content == null || content.keys.size() <= maxSize) {
+            return;
+        }
+        NavigableSet<Age> ages = content.ages;
+        if (ages == null) {
+            ages = new TreeSet<>(Age.OLDEST_FIRST);
+            for (Bytes key : content.keys) {
+                ages.add(new Age(require(name, key).version(), key));
+            }
+            content.ages = ages;
+        }
+        while (ages.size() > Math.max(1, maxSize)) {
+            remove(name, ages.first().key(), context);
+        }
     }
 
     @Nullable
@@ -182,6 +285,9 @@ final class DataTable {
             return null;
         }
         expiry.cancel(id);
+        if (before.taken()) {
+            redelivery.cancel(id);
+        }
         long version = versionOf(context.index());
         Header header = headers.require(id.name());
         if (!contents.containsKey(id.name())) {

@@ -5,6 +5,7 @@ import io.muster.ServiceException;
 import io.muster.service.internal.Bytes;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param access the collection
  * @param element the codec of its keys
  */
-record Keys<K>(DataAccess access, Element<K> element) {
+record Keys<K>(DataAccess access, Element<K> element, UnaryOperator<Bytes> part) {
+    /** For a collection whose stored keys have no other part. */
+    Keys(DataAccess access, Element<K> element) {
+        this(access, element, UnaryOperator.identity());
+    }
+
     Keys<K> with(DataAccess other) {
-        return new Keys<>(other, element);
+        return new Keys<>(other, element, part);
     }
 
     Bytes encode(K key) {
@@ -71,6 +77,6 @@ record Keys<K>(DataAccess access, Element<K> element) {
     /** A key starts with the number and the names of its components, so another form sorts before or after this one. */
     private List<Bytes> ends() {
         NavigableSet<Bytes> all = all();
-        return all.isEmpty() ? List.of() : List.of(all.first(), all.last());
+        return all.isEmpty() ? List.of() : List.of(part.apply(all.first()), part.apply(all.last()));
     }
 }

@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
@@ -194,23 +193,21 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public AutoCloseable watch(Consumer<Change<K, V>> watcher) {
-        return Watch.start(slots, keys::decode, watcher);
+        return Watch.start(slots, null, keys::decode, watcher);
     }
 
-    /** Iterates over the entries, each converted by a function. */
+    @Override
+    public AutoCloseable watch(K key, Consumer<Change<K, V>> watcher) {
+        return Watch.start(slots, keys.encode(key), keys::decode, watcher);
+    }
+
+    @Override
+    public ReplicatedMap<K, V> bounded(int maxSize) {
+        return with(access.bounded(maxSize));
+    }
+
     <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
-        return new Pages<DataReply.Item>(last -> access.readLive(null, expired -> {
-                    NavigableSet<Bytes> all = access.table().keys(name());
-                    return Pages.take(
-                            Pages.lazily(last == null ? all : all.tailSet(last.key(), false))
-                                    .filter(key -> !expired.contains(key))
-                                    .map(key -> new DataReply.Item(
-                                            key,
-                                            access.table().require(name(), key).value(),
-                                            0)),
-                            item -> item.key().size() + item.value().size());
-                }))
-                .decoded(decode, item -> access.update(item.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
+        return access.iterator(decode);
     }
 
     Iterator<K> keyIterator() {

@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.internal.Bytes;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -40,6 +41,47 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         access.admit(encodedKey, encodedValue);
         return item(access.write(
                 new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)));
+    }
+
+    @Override
+    public void putAll(Collection<Item<K, V>> items) {
+        keys.checkClass();
+        List<DataReply.Item> encoded = items.stream()
+                .map(item -> new DataReply.Item(
+                        keys.element().encode(item.key()), values.encode(item.value()), item.priority()))
+                .toList();
+        access.admit(encoded.stream()
+                .mapToLong(item -> (long) DataTable.ENTRY_OVERHEAD
+                        + item.key().size()
+                        + item.value().size())
+                .sum());
+        access.write(new DataCommand.OfferAll(name(), access.type(), encoded));
+    }
+
+    @Override
+    public boolean updateValue(K key, V value) {
+        return setValue(keys.encode(key), null, values.encode(value)) instanceof DataReply.Done;
+    }
+
+    /** Equal values can have different bytes, as in {@link Slots#compareAndSet}. */
+    @Override
+    public boolean compareAndSet(K key, V expected, V value) {
+        Runnable limit = access.contentionLimit();
+        Bytes hash = values.encode(expected).hash();
+        while (setValue(keys.encode(key), hash, values.encode(value)) instanceof DataReply.Unchanged present) {
+            Bytes stored = present.value();
+            if (stored == null || !values.matcher(expected).test(stored)) {
+                return false;
+            }
+            hash = stored.hash();
+            limit.run();
+        }
+        return true;
+    }
+
+    private DataReply setValue(Bytes key, @Nullable Bytes expectedHash, Bytes value) {
+        access.admit(key, value);
+        return access.write(new DataCommand.SetValue(name(), access.type(), key, expectedHash, value));
     }
 
     @Override
@@ -109,15 +151,27 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     @Override
     public Iterator<Item<K, V>> iterator() {
-        return new Pages<Stored>(last -> access.read(() -> pageAfter(last)))
+        return iterate(false);
+    }
+
+    @Override
+    public Iterator<Item<K, V>> descendingIterator() {
+        return iterate(true);
+    }
+
+    private Iterator<Item<K, V>> iterate(boolean descending) {
+        return new Pages<Stored>(last -> access.read(() -> pageAfter(last, descending)))
                 .decoded(
                         stored -> item(DataState.displaced(stored.key(), stored.row()))
                                 .orElseThrow(),
                         stored -> access.update(stored.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 
-    private List<Stored> pageAfter(@Nullable Stored last) {
+    private List<Stored> pageAfter(@Nullable Stored last, boolean descending) {
         NavigableMap<DataTable.Rank, Bytes> ranks = access.table().ranks(name());
+        if (descending) {
+            ranks = ranks.descendingMap();
+        }
         if (last != null) {
             ranks = ranks.tailMap(
                     new DataTable.Rank(last.row().priority(), last.row().arrival()), false);

@@ -52,6 +52,7 @@ record RefView<T>(Slots<T> slots) implements ReplicatedRef<T>, View<ReplicatedRe
     public Watch.Handle watch(Consumer<Optional<T>> watcher) {
         return Watch.<Bytes, T>start(
                 slots,
+                null,
                 key -> key,
                 change -> watcher.accept(
                         switch (change) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,10 @@ final class Watch<K, V> implements Subscriber {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final DataAccess access;
+
+    /** The one key that is watched, or null for all. */
+    private final @Nullable Bytes only;
+
     private final Function<Bytes, K> keys;
     private final Element<V> values;
     private final Consumer<Change<K, V>> watcher;
@@ -40,8 +45,9 @@ final class Watch<K, V> implements Subscriber {
 
     private record Content(Map<Bytes, Bytes> entries, long version) {}
 
-    private Watch(Slots<V> slots, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
+    private Watch(Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
         this.access = slots.access().at(Consistency.LOCAL);
+        this.only = only;
         this.keys = keys;
         this.values = slots.values();
         this.watcher = Objects.requireNonNull(watcher, "watcher");
@@ -53,8 +59,9 @@ final class Watch<K, V> implements Subscriber {
         void close();
     }
 
-    static <K, V> Handle start(Slots<V> slots, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
-        Watch<K, V> watch = new Watch<>(slots, keys, watcher);
+    static <K, V> Handle start(
+            Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
+        Watch<K, V> watch = new Watch<>(slots, only, keys, watcher);
         DataAccess access = slots.access();
         // Before the first read of the content, so that every later change has a notice.
         access.table().watch(access.name(), 1);
@@ -95,9 +102,10 @@ final class Watch<K, V> implements Subscriber {
     private @Nullable Content content() {
         while (!closed.get()) {
             try {
-                return access.readLive(null, expired -> {
+                return access.readLive(only, expired -> {
                     Map<Bytes, Bytes> entries = new LinkedHashMap<>();
-                    for (Bytes key : access.table().keys(access.name())) {
+                    NavigableSet<Bytes> all = access.table().keys(access.name());
+                    for (Bytes key : only == null ? all : all.subSet(only, true, only, true)) {
                         entries.put(
                                 key, access.table().require(access.name(), key).value());
                     }
@@ -121,6 +129,7 @@ final class Watch<K, V> implements Subscriber {
     public void notice(long index, Object notice) {
         if (notice instanceof DataTable.Changed change
                 && change.version() > covered
+                && (only == null || only.equals(change.key()))
                 && change.name().equals(access.name())) {
             guarded(() -> report(change));
         }

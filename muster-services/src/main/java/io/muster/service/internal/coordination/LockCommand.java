@@ -1,5 +1,7 @@
 package io.muster.service.internal.coordination;
 
+import io.muster.codec.Added;
+
 /** The commands that change leases and locks. */
 public sealed interface LockCommand extends CoordinationCommand {
     /** Opens a node's lease. It must name the lease that it ends, so that a delayed copy cannot end a newer one. */
@@ -13,6 +15,10 @@ public sealed interface LockCommand extends CoordinationCommand {
 
     /** Requests a permit and renews the lease. A repetition returns the state of the request. */
     record Acquire(long lease, long request, String name, int permits, boolean queue) implements LockCommand {}
+
+    /** Like {@link Acquire} with one permit, which the request shares with others of its kind. */
+    @Added(level = 3)
+    record AcquireShared(long lease, long request, String name, boolean queue) implements LockCommand {}
 
     /** Releases a permit or withdraws its request. */
     record Release(long lease, long request) implements LockCommand {}

@@ -9,6 +9,7 @@ import io.muster.service.internal.coordination.LockCommand;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Expires, on the leader, the leases that have not been renewed for their time to live. It measures on its monotonic
@@ -20,6 +21,7 @@ final class LeaseExpirer {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final LockTable table;
     private final Duration period;
+    private final LongAdder expired;
     private final Map<Long, Seen> seen = new HashMap<>();
     private long term;
 
@@ -28,6 +30,7 @@ final class LeaseExpirer {
     LeaseExpirer(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, Duration ttl) {
         this.group = group;
         this.table = table;
+        this.expired = group.node().telemetry().counter("muster_leases_expired_total");
         this.period = ttl.dividedBy(CHECKS_PER_TTL);
     }
 
@@ -52,7 +55,8 @@ final class LeaseExpirer {
             long deadline = Waits.deadline(group.host(), Duration.ofMillis(lease.ttlMillis()));
             seen.put(id, new Seen(lease.renewals(), deadline));
         } else if (group.host().nanoTime() - last.deadline() >= 0) {
-            group.call(new LockCommand.Expire(id, lease.renewals()));
+            CoordinationReply reply = group.call(new LockCommand.Expire(id, lease.renewals()));
+            expired.add(reply instanceof CoordinationReply.Done ? 1 : 0);
         }
     }
 }

@@ -8,10 +8,12 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.LockCommand;
+import io.muster.spi.Telemetry;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and renews this node's lease, and makes the replicated claims of the lease match those of this node. */
@@ -23,6 +25,8 @@ final class LeaseKeeper {
     private final Host host;
     private final Duration ttl;
     private final Driver driver;
+    private final LongAdder renewals;
+    private final LongAdder losses;
     private volatile @Nullable Lease current;
     private @Nullable CompletableFuture<Lease> opening;
     private volatile boolean stopped;
@@ -35,9 +39,18 @@ final class LeaseKeeper {
         this.ttl = ttl;
         this.driver = Driver.dedicated(host, "muster-lease");
         this.nextRenewal = host.nanoTime();
+        this.renewals = group.node().telemetry().counter("muster_lease_renewals_total");
+        this.losses = group.node().telemetry().counter("muster_leases_lost_total");
     }
 
     void start() {
+        Telemetry telemetry = group.node().telemetry();
+        telemetry.gauge(
+                "muster_locks_held",
+                () -> holds().stream().filter(hold -> hold.token() != 0).count());
+        telemetry.gauge(
+                "muster_locks_waiting",
+                () -> holds().stream().filter(hold -> hold.token() == 0).count());
         driver.start(this::step);
     }
 
@@ -115,6 +128,7 @@ final class LeaseKeeper {
                 lose(lease);
             } else {
                 lease.renewed(sent);
+                renewals.increment();
             }
         });
     }
@@ -140,6 +154,7 @@ final class LeaseKeeper {
                 .toList();
         lost.forEach(Hold::lose);
         if (!held.isEmpty()) {
+            losses.increment();
             Driver.LOG.log(
                     Level.WARNING,
                     "MUSTER-0804 node '" + group.node().id() + "' has lost " + held.size() + " locks, such as '"

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LockRequests {
     static final int NAMES_MAX = 100_000;
     static final int WAITERS_MAX = 10_000;
+    static final int READERS_MAX = 10_000;
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
@@ -32,7 +33,7 @@ final class LockRequests {
     private volatile boolean stopping;
 
     /** The cluster's first answer may take until {@code answerBy}, even if the caller does not wait in the queue. */
-    private record Request(String name, int permits, boolean queue, long waitUntil, long answerBy) {}
+    private record Request(String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy) {}
 
     LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, LeaseKeeper keeper) {
         this.group = group;
@@ -43,9 +44,14 @@ final class LockRequests {
 
     /** Returns the hold, or empty if others held the lock for the whole wait. */
     Optional<Hold> acquire(String name, int permits, Duration wait) throws InterruptedException {
+        return acquire(name, permits, false, wait);
+    }
+
+    Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait) throws InterruptedException {
         Request request = new Request(
                 name,
                 permits,
+                shared,
                 wait.isPositive(),
                 Waits.deadline(host, wait),
                 Waits.deadline(host, Waits.max(wait, group.options().timeout())));
@@ -53,7 +59,7 @@ final class LockRequests {
             host.sleep(Duration.ZERO);
             checkRunning();
             try {
-                checkBounds(name);
+                checkBounds(name, shared);
                 return attempt(request);
             } catch (CallInterruptedException e) {
                 Thread.interrupted();
@@ -74,8 +80,11 @@ final class LockRequests {
         }
     }
 
-    private void checkBounds(String name) {
+    private void checkBounds(String name, boolean shared) {
         String full = group.<@Nullable String>local(() -> {
+            if (shared && table.holders(name) >= READERS_MAX) {
+                return "the table of " + READERS_MAX + " readers of the lock '" + Namespace.plain(name) + "'";
+            }
             int waiters = table.waiters(name);
             if (waiters >= WAITERS_MAX) {
                 return "the queue of " + WAITERS_MAX + " requests for the lock '" + Namespace.plain(name) + "'";
@@ -115,7 +124,10 @@ final class LockRequests {
         long sent = host.nanoTime();
         Duration left = Waits.max(Waits.left(host, request.answerBy()), RETRY_AFTER);
         CoordinationReply reply = group.call(
-                new LockCommand.Acquire(lease.id(), hold.request(), request.name(), request.permits(), request.queue()),
+                request.shared()
+                        ? new LockCommand.AcquireShared(lease.id(), hold.request(), request.name(), request.queue())
+                        : new LockCommand.Acquire(
+                                lease.id(), hold.request(), request.name(), request.permits(), request.queue()),
                 WriteOptions.of(Waits.min(left, group.options().timeout())));
         if (reply instanceof CoordinationReply.Stale) {
             keeper.lose(lease);

@@ -16,6 +16,7 @@ import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.lock.ClusterLock;
+import io.muster.service.lock.ClusterReadWriteLock;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.LockStatus;
@@ -83,7 +84,18 @@ public final class LockService implements Locks {
     }
 
     @Override
+    public ClusterReadWriteLock readWriteLock(String name) {
+        return new ReadWrite(named(name, 1, true), lock(name));
+    }
+
+    private record ReadWrite(ClusterLock readLock, ClusterLock writeLock) implements ClusterReadWriteLock {}
+
+    @Override
     public ClusterLock semaphore(String name, int permits) {
+        return named(name, permits, false);
+    }
+
+    private ClusterLock named(String name, int permits, boolean shared) {
         WorkflowThread.forbid("a lock");
         String stored = stored(name);
         if (permits < 1 || permits > PERMITS_MAX) {
@@ -94,7 +106,7 @@ public final class LockService implements Locks {
             @Override
             public Held acquire(Duration wait) throws InterruptedException, TimeoutException {
                 WorkflowThread.forbid("a lock");
-                return requests.acquire(stored, permits, wait)
+                return requests.acquire(stored, permits, shared, wait)
                         .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait));
             }
 
@@ -102,7 +114,8 @@ public final class LockService implements Locks {
             public Optional<Held> tryAcquire() {
                 WorkflowThread.forbid("a lock");
                 try {
-                    return requests.acquire(stored, permits, Duration.ZERO).map(Held.class::cast);
+                    return requests.acquire(stored, permits, shared, Duration.ZERO)
+                            .map(Held.class::cast);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return Optional.empty();

@@ -1,6 +1,7 @@
 package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Added;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -38,7 +39,13 @@ public final class LockTable {
     record ClaimId(long lease, long request) {}
 
     /** The token is 0 while the claim waits. */
-    record Claim(String name, int permits, long arrival, long token, long since) {}
+    record Claim(
+            String name,
+            int permits,
+            long arrival,
+            long token,
+            long since,
+            @Added(level = 3) boolean shared) {}
 
     /** The notice of a grant to a claim that has waited. */
     record Granted(long lease, long request, long token) {}
@@ -101,7 +108,12 @@ public final class LockTable {
             case LockCommand.Open open -> open(open, context);
             case LockCommand.Renew renew -> renew(renew.lease(), context);
             case LockCommand.Expire expire -> expire(expire, context);
-            case LockCommand.Acquire acquire -> acquire(acquire, context);
+            case LockCommand.Acquire acquire -> acquire(acquire, false, context);
+            case LockCommand.AcquireShared read ->
+                acquire(
+                        new LockCommand.Acquire(read.lease(), read.request(), read.name(), 1, read.queue()),
+                        true,
+                        context);
             case LockCommand.Release release -> release(release, context);
         };
     }
@@ -148,7 +160,7 @@ public final class LockTable {
         names.forEach(name -> advance(name, context));
     }
 
-    private CoordinationReply acquire(LockCommand.Acquire acquire, ApplyContext context) {
+    private CoordinationReply acquire(LockCommand.Acquire acquire, boolean shared, ApplyContext context) {
         if (renew(acquire.lease(), context) instanceof CoordinationReply.Stale stale) {
             return stale;
         }
@@ -162,11 +174,15 @@ public final class LockTable {
             return new CoordinationReply.Conflict(line.permits);
         }
         boolean free = line == null || line.holding.size() < line.permits;
+        if (line != null && shared && heldShared(line)) {
+            // A reader queues behind a waiting writer, which would otherwise starve.
+            free = line.waiting.isEmpty();
+        }
         if (!free && !acquire.queue()) {
             return new CoordinationReply.Busy();
         }
         long token = free ? tokens.next(context) : 0;
-        claims.put(id, new Claim(acquire.name(), acquire.permits(), arrivals.next(), token, now(context)));
+        claims.put(id, new Claim(acquire.name(), acquire.permits(), arrivals.next(), token, now(context), shared));
         return new CoordinationReply.Claimed(token);
     }
 
@@ -184,12 +200,20 @@ public final class LockTable {
             onVacated.accept(name, context);
             return;
         }
-        while (line.holding.size() < line.permits && !line.waiting.isEmpty()) {
+        while (!line.waiting.isEmpty()) {
             ClaimId id = line.waiting.firstEntry().getValue();
+            Claim next = claims.require(id);
+            if (line.holding.size() >= line.permits && !(next.shared() && heldShared(line))) {
+                return;
+            }
             long token = tokens.next(context);
-            claims.put(id, new Claim(name, line.permits, claims.require(id).arrival(), token, now(context)));
+            claims.put(id, new Claim(name, line.permits, next.arrival(), token, now(context), next.shared()));
             context.publish(new Granted(id.lease(), id.request(), token));
         }
+    }
+
+    private boolean heldShared(Line line) {
+        return claims.require(line.holding.firstEntry().getValue()).shared();
     }
 
     private static long now(ApplyContext context) {
@@ -218,6 +242,11 @@ public final class LockTable {
         Map<Long, LeaseRow> copy = new TreeMap<>();
         leaseByNode.values().forEach(id -> copy.put(id, leases.require(id)));
         return copy;
+    }
+
+    int holders(String name) {
+        Line line = lines.get(name);
+        return line == null ? 0 : line.holding.size();
     }
 
     int names() {

@@ -42,11 +42,14 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return 2;
+        return 3;
     }
 
     @Override
     public int level(CoordinationCommand command) {
+        if (command instanceof LockCommand.AcquireShared) {
+            return 3;
+        }
         return command instanceof TaskCommand.Upgrade
                         || command instanceof TaskCommand.Redeclare
                         || command instanceof TaskCommand.Forget

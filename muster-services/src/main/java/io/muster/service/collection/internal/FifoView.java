@@ -1,0 +1,167 @@
+package io.muster.service.collection.internal;
+
+import io.muster.Consistency;
+import io.muster.WriteOptions;
+import io.muster.service.collection.ReplicatedQueue;
+import io.muster.service.internal.Bytes;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/** Implements {@link ReplicatedQueue}. */
+record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQueue<E>, View<ReplicatedQueue<E>> {
+    @Override
+    public ReplicatedQueue<E> with(DataAccess other) {
+        return new FifoView<>(other, values);
+    }
+
+    @Override
+    public void add(E element) {
+        addAll(Collections.singleton(element));
+    }
+
+    @Override
+    public void add(E element, String idempotencyKey) {
+        append(Collections.singleton(element), access.group().options().withIdempotencyKey(idempotencyKey));
+    }
+
+    @Override
+    public void addAll(Collection<? extends E> elements) {
+        append(elements, access.group().options());
+    }
+
+    private void append(Collection<? extends E> elements, WriteOptions options) {
+        List<Bytes> encoded = elements.stream().map(values::encode).toList();
+        access.admit(encoded.stream()
+                .mapToLong(value -> (long) DataTable.ENTRY_OVERHEAD + Long.BYTES + value.size())
+                .sum());
+        access.write(new DataCommand.Enqueue(name(), access.type(), encoded), options);
+    }
+
+    private DataCommand.Take command(Duration timeToProcess) {
+        access.checkWritable();
+        return new DataCommand.Take(name(), access.type(), DataAccess.millis("time to process", timeToProcess));
+    }
+
+    @Override
+    public Optional<Delivery<E>> poll(Duration timeToProcess) {
+        return tryTake(command(timeToProcess), true);
+    }
+
+    /** Reads first, so that an idle consumer writes nothing. */
+    private Optional<Delivery<E>> tryTake(DataCommand.Take take, boolean fresh) {
+        DataTable.Usage local = access.table().usage(name());
+        boolean available = local.entries() > local.taken()
+                || access.at(fresh ? Consistency.LINEARIZABLE : Consistency.LOCAL)
+                        .read(this::head)
+                        .isPresent();
+        return available && access.write(take) instanceof DataReply.Delivered delivered
+                ? Optional.of(new Taken<>(access, values, delivered))
+                : Optional.empty();
+    }
+
+    private Optional<Bytes> head() {
+        return Optional.ofNullable(QueueRows.head(access.table(), name()))
+                .map(key -> access.table().require(name(), key).value());
+    }
+
+    @Override
+    public Delivery<E> take(Duration wait, Duration timeToProcess) throws InterruptedException, TimeoutException {
+        DataCommand.Take take = command(timeToProcess);
+        Waiters.Goal<Delivery<E>> element = new Waiters.Goal<>() {
+            @Override
+            public Optional<Delivery<E>> attempt(boolean fresh) {
+                return tryTake(take, fresh);
+            }
+
+            @Override
+            public boolean affectedBy(DataTable.Changed change) {
+                return !change.removed();
+            }
+
+            @Override
+            public boolean competes() {
+                return true;
+            }
+        };
+        return access.waiters()
+                .await(name(), wait, element)
+                .orElseThrow(() -> new TimeoutException("'" + name() + "' had no element within " + wait));
+    }
+
+    @Override
+    public Optional<E> peek() {
+        return access.read(this::head).map(values::decode);
+    }
+
+    @Override
+    public int taken() {
+        return access.read(() -> access.table().usage(name()).taken());
+    }
+
+    @Override
+    public int size() {
+        return access.size();
+    }
+
+    @Override
+    public void clear() {
+        access.clear();
+    }
+
+    @Override
+    public String toString() {
+        return access.type() + " " + name();
+    }
+
+    private record Taken<E>(DataAccess access, Element<E> values, DataReply.Delivered delivered)
+            implements Delivery<E> {
+        @Override
+        public E value() {
+            return values.decode(delivered.value());
+        }
+
+        @Override
+        public int attempt() {
+            return delivered.attempt();
+        }
+
+        @Override
+        public long token() {
+            return delivered.token();
+        }
+
+        @Override
+        public boolean acknowledge() {
+            return settle(DataCommand.Settlement.ACKNOWLEDGE, 0);
+        }
+
+        @Override
+        public boolean release() {
+            return release(Duration.ZERO);
+        }
+
+        @Override
+        public boolean release(Duration delay) {
+            return settle(DataCommand.Settlement.RELEASE, delay.isZero() ? 0 : DataAccess.millis("delay", delay));
+        }
+
+        @Override
+        public boolean extend(Duration timeToProcess) {
+            return settle(DataCommand.Settlement.EXTEND, DataAccess.millis("time to process", timeToProcess));
+        }
+
+        private boolean settle(DataCommand.Settlement how, long millis) {
+            var settle = new DataCommand.Settle(access.name(), access.type(), delivered.key(), token(), how, millis);
+            return access.write(settle) instanceof DataReply.Done;
+        }
+
+        @Override
+        public String toString() {
+            return "delivery from '" + access.name() + "' with token " + token();
+        }
+    }
+}
