@@ -11,6 +11,8 @@
   <suppress checks="FileLength" files="[\\/]ConfigKeys\.java$"/>
   <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->
   <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
+  <!-- A released record keeps its earlier constructor. -->
+  <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
 </suppressions>

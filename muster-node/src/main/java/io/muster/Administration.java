@@ -3,6 +3,7 @@ package io.muster;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,22 @@ import java.util.Set;
  * call waits for a change in progress to finish. This interface is thread-safe.
  */
 public interface Administration {
+    /** {@return the current labels of this node} */
+    default Set<String> labels() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no labels");
+    }
+
+    /**
+     * Replaces the labels of this node until it stops. This needs no quorum. Reachable members learn of the change
+     * within a second, and emit {@link ClusterEvent.MemberUpdated}.
+     *
+     * @param labels all labels, under the rules of {@code muster.node.labels}
+     * @throws IllegalArgumentException if a label is not valid; nothing has changed then
+     */
+    default void setLabels(Collection<String> labels) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no labels");
+    }
+
     /**
      * Changes the membership of all groups of this node, in one step per group. {@linkplain #place Placed} shards
      * follow by the planner, and a running node that holds one cannot be removed.

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * An event in a group, as observed by this node. Events are delivered in order, outside the event loop. A slow listener
@@ -163,6 +165,32 @@ public sealed interface ClusterEvent {
      * @param node id of the member
      */
     record MemberJoined(String group, long term, String node) implements ClusterEvent {}
+
+    /**
+     * The labels of a member, or of this node, have changed. Emitted for the same groups as {@link MemberSuspected}.
+     *
+     * @param group name of the group
+     * @param term current term
+     * @param node id of the member
+     * @param labels its new labels
+     */
+    record MemberUpdated(String group, long term, String node, Set<String> labels) implements ClusterEvent {
+        /** Copies the labels. */
+        public MemberUpdated {
+            labels = Collections.unmodifiableSet(new TreeSet<>(labels));
+        }
+    }
+
+    /**
+     * Takes the place of events that were dropped, because more than 1,024 waited for the listeners. The dropped events
+     * may belong to any group. A listener that derives state from events should read the status again.
+     *
+     * @param group name of the group of the next event
+     * @param term term of the next event
+     * @param node id of this node
+     * @param count the number of dropped events
+     */
+    record EventsDropped(String group, long term, String node, long count) implements ClusterEvent {}
 
     /**
      * This node's disk has failed, and the node no longer participates with this log.

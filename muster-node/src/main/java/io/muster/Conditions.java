@@ -2,6 +2,7 @@ package io.muster;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -142,6 +143,19 @@ public interface Conditions {
          * @return a future that completes with the remaining matching members, ordered by id
          */
         CompletableFuture<List<Member>> fewerThan(int count);
+
+        /**
+         * Reports each time that {@link #atLeast} begins or ceases to hold. The observation ends when the node stops or
+         * the predicate throws.
+         *
+         * @param count the least number, from 1
+         * @param listener receives true and false in turn, one call at a time. If the condition holds already, the
+         *     first call may be made on the calling thread
+         * @return a handle that ends the observation
+         */
+        default AutoCloseable observe(int count, Consumer<Boolean> listener) {
+            return CountObserver.start(this, count, listener);
+        }
     }
 
     /** Conditions on a log index that never decreases. */

@@ -1,6 +1,10 @@
 package io.muster;
 
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A member of a group's configuration, as seen by this node.
@@ -13,7 +17,8 @@ import java.util.Set;
  * @param lag the number of the leader's entries that the member is not known to have, or -1 if this node is not the
  *     leader
  * @param lastContactMillis the time since the last contact; -1 if there was none, 0 for this node
- * @param labels the member's {@code muster.node.labels} as last received; empty before the first contact
+ * @param labels the member's labels as last received; empty before the first contact
+ * @param roundTripMicros the smoothed round-trip time from this node; -1 before the first measurement, 0 for this node
  */
 public record Member(
         String id,
@@ -23,7 +28,8 @@ public record Member(
         long matchIndex,
         long lag,
         long lastContactMillis,
-        Set<String> labels) {
+        Set<String> labels,
+        long roundTripMicros) {
     /** The role of a member. */
     public enum Role {
         /** Votes, and can become leader unless configured otherwise. */
@@ -53,6 +59,48 @@ public record Member(
     /** Copies the labels. */
     public Member {
         labels = Set.copyOf(labels);
+    }
+
+    /** Creates a member whose round-trip time is unknown. */
+    public Member(
+            String id,
+            String address,
+            Role role,
+            State state,
+            long matchIndex,
+            long lag,
+            long lastContactMillis,
+            Set<String> labels) {
+        this(id, address, role, state, matchIndex, lag, lastContactMillis, labels, -1);
+    }
+
+    /**
+     * Checks labels by the rules of {@code muster.node.labels}.
+     *
+     * @param labels the labels of one node
+     * @return the labels without duplicates and surrounding white space
+     * @throws IllegalArgumentException if a label is not valid, or all together are too long
+     */
+    public static List<String> checkLabels(Collection<String> labels) {
+        return ConfigText.labels(labels.stream().map(String::strip).toList());
+    }
+
+    /**
+     * {@return whether this member has a label}
+     *
+     * @param label the whole label, such as {@code zone=a}
+     */
+    public boolean hasLabel(String label) {
+        return labels.contains(label);
+    }
+
+    /**
+     * {@return whether the round-trip time to this member is known and does not exceed a limit}
+     *
+     * @param roundTrip the limit
+     */
+    public boolean isWithin(Duration roundTrip) {
+        return roundTripMicros >= 0 && roundTripMicros <= TimeUnit.MICROSECONDS.convert(roundTrip);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.muster.Backup;
 import io.muster.CallInterruptedException;
 import io.muster.Group;
 import io.muster.GroupException;
+import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.MembershipException;
 import io.muster.MusterException;
@@ -27,6 +28,7 @@ import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,6 +77,16 @@ final class Administrator implements Administration {
     @Override
     public Group createGroup(String name, String kind, Duration timeout) {
         return registrar.create(name, kind, timeout);
+    }
+
+    @Override
+    public Set<String> labels() {
+        return parts.view().labels().own();
+    }
+
+    @Override
+    public void setLabels(Collection<String> labels) {
+        parts.view().labels().setOwn(Member.checkLabels(labels));
     }
 
     @Override

@@ -79,7 +79,7 @@ final class NodeRuntime implements RunningNode {
         RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
         this.administration = new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots);
         this.health = parts.health();
-        parts.events().groups(List.copyOf(parts.table().staticGroups().keySet()));
+        parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
     }
 

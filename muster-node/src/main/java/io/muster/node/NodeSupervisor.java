@@ -21,6 +21,7 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.LeaderBalancer;
 import io.muster.node.peer.AddressBook;
 import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
 import io.muster.raft.Input;
@@ -149,6 +150,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             transport.peers(book);
         }
         failureDetector.tick(now, this);
+        publishLabelChanges();
         if (directory != null) {
             directory.tick(now);
         }
@@ -169,6 +171,15 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             for (int i = 0; i < LOOKS_MAX && looks.hasNext(); i++) {
                 Map.Entry<String, LocalGroup> next = looks.next();
                 look(next.getKey(), next.getValue(), now);
+            }
+        }
+    }
+
+    private void publishLabelChanges() {
+        MemberLabels labels = peerAdmission.peerRegistry().labels();
+        for (long key : labels.takeChanged()) {
+            if (parts != null && parts.knownMembers().nameOf(key) != null) {
+                forEachGroup((name, term, id) -> new ClusterEvent.MemberUpdated(name, term, id, labels.of(key)), key);
             }
         }
     }

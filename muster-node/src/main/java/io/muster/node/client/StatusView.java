@@ -13,6 +13,7 @@ import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Membership;
@@ -214,10 +215,16 @@ public final class StatusView {
                     match,
                     leads ? Math.max(0, status.last() - match) : -1,
                     key == self ? 0 : failureDetector.ageMillis(key, now),
-                    context.peerAdmission().peerRegistry().labels(key)));
+                    labels().of(key),
+                    failureDetector.roundTripMicros(key)));
         }
         members.sort(Comparator.comparing(Member::id));
         return members;
+    }
+
+    /** Returns the labels of all nodes. */
+    public MemberLabels labels() {
+        return context.peerAdmission().peerRegistry().labels();
     }
 
     private Member.State state(long key, Status status, Status.@Nullable PeerStatus peer) {

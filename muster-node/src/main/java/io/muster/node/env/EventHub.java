@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Delivers cluster events to listeners, in order, on a virtual thread.
  *
  * <p>A slow listener delays other listeners but never the event loop. When the queue is full, the oldest events are
- * dropped with a warning. Events are kept until the first listener registers.
+ * replaced by one that counts them. Events are kept until the first listener registers.
  */
 public final class EventHub {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -31,6 +31,7 @@ public final class EventHub {
     private final EventLines summary = new EventLines();
     private boolean delivering;
     private long dropped;
+    private volatile String self = "";
     private long secondBegan;
     private int lines;
 
@@ -67,8 +68,9 @@ public final class EventHub {
         start();
     }
 
-    /** Sets the static groups of the node, whose events the log summarizes if they belong to the services. */
-    public void groups(List<String> names) {
+    /** Sets the node's id and its static groups, whose events the log summarizes if they belong to the services. */
+    public void describe(String node, List<String> names) {
+        self = node;
         lock.lock();
         try {
             summary.groups(names);
@@ -136,12 +138,17 @@ public final class EventHub {
             }
             if (lost > 0) {
                 LOG.log(Level.WARNING, lost + " events dropped: a listener is too slow, or came late");
+                deliverToAll(new ClusterEvent.EventsDropped(next.group(), next.term(), self, lost));
             }
-            for (Consumer<ClusterEvent> listener : listeners) {
-                deliver(listener, next);
-                // The next listener must not inherit an interrupt.
-                Thread.interrupted();
-            }
+            deliverToAll(next);
+        }
+    }
+
+    private void deliverToAll(ClusterEvent event) {
+        for (Consumer<ClusterEvent> listener : listeners) {
+            deliver(listener, event);
+            // The next listener must not inherit an interrupt.
+            Thread.interrupted();
         }
     }
 

@@ -7,6 +7,7 @@ import io.muster.wire.NodeKey;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class FailureDetector {
     private static final class Contact {
         private volatile long heard = NEVER;
         private volatile boolean up;
+        private final RoundTripTime roundTrip = new RoundTripTime();
     }
 
     private final long self;
@@ -101,6 +103,7 @@ public final class FailureDetector {
                 peer.up = alive;
                 listener.silent(key, !alive);
                 if (alive) {
+                    peer.roundTrip.restart();
                     listener.joined(key);
                 } else {
                     listener.suspected(key);
@@ -122,6 +125,22 @@ public final class FailureDetector {
     public boolean alive(long key) {
         Contact peer = peers.get(key);
         return key == self || (peer != null && peer.up);
+    }
+
+    /** Passes each peer that is alive, with its round-trip time, to an action. */
+    @ConfinedTo("loop")
+    public void forEachAlive(BiConsumer<Long, RoundTripTime> action) {
+        peers.forEach((key, peer) -> {
+            if (peer.up) {
+                action.accept(key, peer.roundTrip);
+            }
+        });
+    }
+
+    /** Returns the smoothed round-trip time to a node, or -1 if it is unknown. */
+    public long roundTripMicros(long key) {
+        Contact peer = peers.get(key);
+        return key == self ? 0 : peer == null ? -1 : peer.roundTrip.micros();
     }
 
     /** Age of the last sign of life in milliseconds, -1 if there was none. */

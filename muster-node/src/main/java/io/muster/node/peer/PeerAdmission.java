@@ -94,7 +94,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 answers ? logs.voters(self) : 0,
                 config.membership().witness(),
                 own.quarantined() ? 0 : loggedData(peer),
-                config.node().labels(),
+                List.copyOf(peerRegistry.labels().own()),
                 own.lives().stream().skip(1).toList(),
                 answers ? Set.of() : peerRegistry.commands(),
                 !answers,

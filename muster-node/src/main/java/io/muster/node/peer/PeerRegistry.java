@@ -3,7 +3,6 @@ package io.muster.node.peer;
 import io.muster.MusterConfig;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,6 +39,7 @@ public final class PeerRegistry {
     private final NodeMetadataWriter metadata;
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final JoinRequests joinRequests = new JoinRequests();
+    private final MemberLabels labels;
     // Summaries of the records, because every write and every tick asks.
     private volatile boolean mixed;
     private boolean anyAhead;
@@ -55,6 +55,7 @@ public final class PeerRegistry {
         this.commands = commands;
         this.metadata = metadata;
         this.self = NodeKey.of(config.node().id());
+        this.labels = new MemberLabels(self, config.node().labels());
     }
 
     private Peer peer(long key) {
@@ -79,6 +80,7 @@ public final class PeerRegistry {
         }
         Peer old = peer(key);
         put(key, new Peer(shown, unknown, old.page, old.readmitted));
+        labels.reported(key, shown.labels());
     }
 
     /** Records durably the data directory that a peer has now. */
@@ -90,6 +92,7 @@ public final class PeerRegistry {
                 if (logs.member(old) == null) {
                     own = own.forgetting(old);
                     peers.remove(old);
+                    labels.forget(old);
                 }
             }
         }
@@ -225,10 +228,9 @@ public final class PeerRegistry {
         return key == self ? config.node().advertise() : last == null ? "" : last.address();
     }
 
-    /** Returns the labels of a node; none without a handshake. */
-    public Set<String> labels(long key) {
-        HandshakeInfo last = of(key);
-        return Set.copyOf(key == self ? config.node().labels() : last == null ? List.of() : last.labels());
+    /** Returns the labels of all nodes. */
+    public MemberLabels labels() {
+        return labels;
     }
 
     /** Whether a peer still considers itself quarantined, so that it would grant no vote. */

@@ -6,6 +6,7 @@ import io.muster.duty.WakeSignal;
 import io.muster.node.call.CallFuture;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.SystemThreads;
+import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.Payload;
 import io.muster.wire.DirectCall;
@@ -64,6 +65,7 @@ public final class RequestRouter {
     private final Mailbox<Task> tasks;
     private final long origin;
     private final AtomicLong ids;
+    private final MemberProbes probes;
     private final RequestQuota outgoing = new RequestQuota();
     private final RequestQuota incoming = new RequestQuota();
     private final Map<Long, Sent> sent = new LinkedHashMap<>();
@@ -76,13 +78,18 @@ public final class RequestRouter {
      * @param incarnation makes tokens unique across restarts, so that a late response matches no new request
      */
     public RequestRouter(
-            NodePorts node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {
+            NodeContext node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {
         this.node = node;
         this.api = api;
         this.environment = environment;
         this.tasks = new Mailbox<>(Task.class, TASKS_MAX, loop);
         this.origin = environment.nanoTime();
         this.ids = new AtomicLong(incarnation ^ origin);
+        this.probes = new MemberProbes(
+                node.failureDetector(),
+                node.peerAdmission().peerRegistry().labels(),
+                ids::incrementAndGet,
+                (peer, probe) -> acceptsRequests(peer) && node.send(peer, probe));
     }
 
     CompletableFuture<byte[]> send(String to, String topic, byte[] body, Duration timeout) {
@@ -146,7 +153,10 @@ public final class RequestRouter {
     public void onRequest(long peer, DirectCall.Request request) {
         Function<byte[], CompletableFuture<byte[]>> handler = api.handler(request.topic());
         int bytes = request.payload().size() - request.topicBytes();
-        if (handler == null) {
+        if (handler == null && request.topic().equals(MemberProbes.TOPIC)) {
+            boolean valid = probes.onRequest(peer, request.body());
+            respond(peer, new Response(request.token(), valid ? Response.OK : Response.FAILED, Payload.EMPTY));
+        } else if (handler == null) {
             respond(peer, new Response(request.token(), Response.NOT_SERVED, Payload.EMPTY));
         } else if (!incoming.acquire(peer, bytes)) {
             respond(peer, new Response(request.token(), Response.OVERLOADED, Payload.EMPTY));
@@ -224,6 +234,7 @@ public final class RequestRouter {
     public void onResponse(long peer, Response response) {
         Sent open = sent.get(response.token());
         if (open == null || open.peer != peer) {
+            probes.onResponse(peer, response.token(), environment.nanoTime() - origin);
             return;
         }
         byte[] payload = response.payload().toArray();
@@ -250,6 +261,7 @@ public final class RequestRouter {
     /** Runs the work of other threads, and ends the requests whose deadline has passed. */
     public void poll(long nowNanos) {
         tasks.drain(task -> task.work.run());
+        probes.poll(nowNanos - origin);
         while (!deadlines.isEmpty() && deadlines.first().deadline() <= nowNanos - origin) {
             switch (deadlines.removeFirst()) {
                 case Sent open -> fail(open, Reason.NO_RESPONSE, "no response within the timeout");

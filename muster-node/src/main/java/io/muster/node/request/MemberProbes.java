@@ -1,0 +1,101 @@
+package io.muster.node.request;
+
+import io.muster.Member;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.MemberLabels;
+import io.muster.node.peer.RoundTripTime;
+import io.muster.wire.DirectCall;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends this node's labels to each member periodically, and measures the time until the response.
+ *
+ * <p>A probe is a request that the event loop answers itself, so the measurement includes no other thread. A release
+ * without probes answers that it has no handler, which takes the same time.
+ */
+@ConfinedTo("loop")
+final class MemberProbes {
+    static final String TOPIC = "muster.member";
+
+    private static final int PERIOD_MILLIS = 2000;
+    private static final long PERIOD_NANOS = PERIOD_MILLIS * 1_000_000L;
+    private static final long CHECK_NANOS = PERIOD_NANOS / 8;
+
+    private record Probe(long token, long sentAt, RoundTripTime roundTrip, boolean answered) {}
+
+    private final FailureDetector members;
+    private final MemberLabels labels;
+    private final LongSupplier tokens;
+    private final BiPredicate<Long, DirectCall.Request> sender;
+    private final Map<Long, Probe> latest = new HashMap<>();
+    private Set<String> announced = Set.of();
+    private long checkedAt;
+
+    MemberProbes(
+            FailureDetector members,
+            MemberLabels labels,
+            LongSupplier tokens,
+            BiPredicate<Long, DirectCall.Request> sender) {
+        this.members = members;
+        this.labels = labels;
+        this.tokens = tokens;
+        this.sender = sender;
+    }
+
+    /** Sends the probes that are due. Times count from the creation of this object. */
+    void poll(long now) {
+        if (now - checkedAt < CHECK_NANOS) {
+            return;
+        }
+        checkedAt = now;
+        Set<String> own = labels.own();
+        boolean changed = !own.equals(announced);
+        announced = own;
+        latest.values()
+                .removeIf(probe -> changed
+                        || now - probe.sentAt >= PERIOD_NANOS
+                        || (probe.answered && !probe.roundTrip.isSettled()));
+        members.forEachAlive((peer, roundTrip) -> {
+            if (!latest.containsKey(peer)) {
+                send(peer, new Probe(tokens.getAsLong(), now, roundTrip, false));
+            }
+        });
+    }
+
+    private void send(long peer, Probe probe) {
+        byte[] body = String.join(" ", announced).getBytes(StandardCharsets.UTF_8);
+        if (sender.test(peer, DirectCall.Request.of(probe.token, PERIOD_MILLIS, TOPIC, body))) {
+            latest.put(peer, probe);
+        }
+    }
+
+    /** Records the labels in a probe, and returns whether they are valid. */
+    boolean onRequest(long peer, byte[] body) {
+        try {
+            labels.reported(
+                    peer,
+                    body.length == 0
+                            ? List.of()
+                            : Member.checkLabels(List.of(new String(body, StandardCharsets.UTF_8))));
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Takes a sample if a response belongs to a probe. One that has waited out a pause is no sample. */
+    void onResponse(long peer, long token, long now) {
+        Probe probe = latest.get(peer);
+        if (probe != null && probe.token == token && !probe.answered && now - probe.sentAt < PERIOD_NANOS) {
+            probe.roundTrip.add(now - probe.sentAt);
+            latest.put(peer, new Probe(token, probe.sentAt, probe.roundTrip, true));
+        }
+    }
+}
