@@ -230,6 +230,9 @@ final class ConfigNames {
         if (name.startsWith(ConfigKeys.BEAN_PREFIX)) {
             return ": use muster.bean.<bean>.<method>.consistency, .max-staleness or .timeout";
         }
+        if (name.startsWith("muster.entit")) {
+            return ": use muster.entity.<name>.mailbox, .concurrency, .max-idle, .max-deliveries or .shard-group";
+        }
         ConfigKeys.Key meant = meant(words(name));
         if (meant != null) {
             return ", did you mean " + meant.name() + "?";

@@ -33,6 +33,18 @@ final class ShardKeys {
                     List.of(),
                     ConfigKeys.Default.of("1"),
                     "This node's share of the shard leaders, relative to the other nodes. 0 drains it."),
+            duration(
+                    "muster.shard.rebalance-delay",
+                    "10s",
+                    "How long the nodes and their weights must be unchanged before shard leaders are spread again."),
+            duration(
+                    "muster.shard.rebalance-interval",
+                    "1s",
+                    "Pause of a node after it has handed over a shard to spread the leaders."),
+            duration(
+                    "muster.shard.handover-timeout",
+                    "2s",
+                    "How long running calls and activities may continue when their shard moves between running nodes."),
             new ConfigKeys.Key(
                     "muster.placement.enabled",
                     ConfigKeys.Type.CHOICE,
@@ -99,11 +111,16 @@ final class ShardKeys {
 
     private ShardKeys() {}
 
+    private static ConfigKeys.Key duration(String name, String unset, String meaning) {
+        return new ConfigKeys.Key(
+                name, ConfigKeys.Type.DURATION, 1, 3_600_000, List.of(), ConfigKeys.Default.of(unset), meaning);
+    }
+
     /** Returns the key of a named shard group or queue, such as {@code muster.shard-group.gpu.label}, or null. */
     static ConfigKeys.@Nullable Key named(String name) {
         boolean queue = QUEUE_KEY.matcher(name).matches();
         if (!queue && !GROUP_KEY.matcher(name).matches()) {
-            return null;
+            return EntityKeys.named(name);
         }
         if (queue && !name.endsWith("rate")) {
             return new ConfigKeys.Key(

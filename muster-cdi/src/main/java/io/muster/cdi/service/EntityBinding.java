@@ -1,5 +1,8 @@
 package io.muster.cdi.service;
 
+import io.muster.service.entity.ShardGroupResolver;
+import io.muster.service.entity.internal.EntityOverrides;
+import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
@@ -18,6 +21,7 @@ import io.muster.service.entity.internal.EntityModel;
 import io.muster.service.sharding.internal.ShardLayout;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.inject.Singleton;
+import jakarta.enterprise.event.Event;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -85,6 +89,9 @@ final class EntityBinding implements ServiceBinding {
         }
         beans.forEach(bean -> checkMethods(bean, members.contains(bean), inspection.problems()));
         clients.forEach(site -> checkClient(site, inspection.problems()));
+// No error, because the application may register that type at run time.
+for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
+ inspection.problems().warning(1640, key, "names no @ClusterEntity. Use one of " + types.keySet()); }
     }
 
     private static List<Class<?>> apis(Class<?> bean) {
@@ -115,7 +122,7 @@ final class EntityBinding implements ServiceBinding {
         }
         try {
             EntityType<?> type = define(bean, apis(bean).getFirst(), entity, inspection);
-            new ShardLayout(inspection.config()).count(type.shardGroup());
+            new EntityOverrides(inspection.config()).apply(type, new ShardLayout(inspection.config()));
             EntityModel model = new EntityModel(type, new Codecs(), problems::error);
             model.sqlMethods().forEach(method -> checkSql(method, members, inspection));
             Found other = types.putIfAbsent(type.name(), new Found(bean, type, model));
@@ -218,6 +225,13 @@ final class EntityBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess access) {
         objects.use(access);
-        types.values().forEach(found -> services.entities().register(found.type()));
-    }
+        for (Found found : types.values()) {
+ShardGroupResolver resolver = access.container().createInstance().select(ShardGroupResolvers.class).get().single();
+services.entities().register(found.type().toBuilder().shardGroupResolver(resolver).build()); } }
+
+@Override public void start(Services services, BeanAccess access) {
+ if (services.runs(Service.ENTITIES)) {
+ Event<EntityTypeRegistered> events = access.container().getEvent().select(EntityTypeRegistered.class);
+ services.entities().onRegistration(registered -> { var unused = events.fireAsync(registered); events.fire(registered); });
+} }
 }

@@ -3,6 +3,7 @@ package io.muster.service.entity;
 import io.muster.DeploymentRejectedException;
 import io.muster.ServiceException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The entity types of this node, and the stored messages of all types. This interface is thread-safe. */
 public interface ClusterEntities {
@@ -96,5 +97,15 @@ public interface ClusterEntities {
      */
     default boolean deleteState(String type, String id) {
         throw new UnsupportedOperationException("this implementation does not delete states");
+    }
+
+    /**
+     * Reports each type of this node once: the registered ones now, and later ones on the thread that registers them.
+     *
+     * @param listener the listener, whose failures are logged
+     * @return a handle that removes the listener
+     */
+    default AutoCloseable onRegistration(Consumer<EntityTypeRegistered> listener) {
+        throw new UnsupportedOperationException("this implementation does not report registrations");
     }
 }

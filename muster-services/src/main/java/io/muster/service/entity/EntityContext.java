@@ -49,4 +49,32 @@ public interface EntityContext {
 
     /** {@return the connection of a method with {@code sql = true}, which Muster commits and closes} */
     Connection connection();
+
+    /**
+     * Returns a reference to this entity, for tells to itself. A call that waits is refused as a cycle.
+     *
+     * @param <T> the interface
+     * @param api one of the entity's interfaces
+     * @return a reference that stays valid after this call
+     */
+    default <T> EntityRef<T> self(Class<T> api) {
+        throw new UnsupportedOperationException("this context has no reference");
+    }
+
+    /** {@return the name of the entity's shard, such as {@code muster-shard-3}} */
+    default String shard() {
+        throw new UnsupportedOperationException("this context has no shard");
+    }
+
+    /**
+     * Returns whether a long method should stop: its shard is moving, its node is stopping, its stored message was
+     * dropped, or the timeout of its best-effort call has passed. A persisted method that then throws {@link
+     * java.util.concurrent.CancellationException} is delivered again, unless it was dropped, and that counts as no
+     * failure. A method that returns has completed its call.
+     *
+     * @return true from that time on
+     */
+    default boolean cancelRequested() {
+        return false;
+    }
 }

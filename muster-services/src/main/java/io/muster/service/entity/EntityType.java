@@ -4,6 +4,7 @@ import io.muster.service.internal.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -85,6 +86,11 @@ public final class EntityType<T> {
         return builder;
     }
 
+    /** {@return a builder that starts from this definition} */
+    public Builder<T> toBuilder() {
+        return settings.copy();
+    }
+
     /** {@return the stored name} */
     public String name() {
         return settings.name;
@@ -103,6 +109,11 @@ public final class EntityType<T> {
     /** {@return the name of the shard group} */
     public String shardGroup() {
         return settings.shardGroup;
+    }
+
+    /** {@return the resolver that may give single entities another shard group} */
+    public ShardGroupResolver shardGroupResolver() {
+        return settings.resolver;
     }
 
     /** {@return how long an instance stays in memory without a call} */
@@ -146,6 +157,7 @@ public final class EntityType<T> {
         private final List<Component> components = new ArrayList<>();
         private List<Class<?>> classes = List.of();
         private String shardGroup = "default";
+        private ShardGroupResolver resolver = ShardGroupResolver.NONE;
         private Duration maxIdle = Duration.ofSeconds(60);
         private int mailbox = 100;
         private int concurrency = 1;
@@ -177,6 +189,17 @@ public final class EntityType<T> {
          */
         public Builder<T> shardGroup(String group) {
             shardGroup = group;
+            return this;
+        }
+
+        /**
+         * Sets the resolver that picks the shard group for each id.
+         *
+         * @param value the same function on all nodes
+         * @return this builder
+         */
+        public Builder<T> shardGroupResolver(ShardGroupResolver value) {
+            resolver = Objects.requireNonNull(value, "resolver");
             return this;
         }
 
@@ -259,6 +282,10 @@ public final class EntityType<T> {
 
         /** {@return the definition} */
         public EntityType<T> build() {
+            return new EntityType<>(copy());
+        }
+
+        private Builder<T> copy() {
             Builder<T> copy = new Builder<>(name, api)
                     .shardGroup(shardGroup)
                     .maxIdle(maxIdle)
@@ -267,8 +294,9 @@ public final class EntityType<T> {
                     .maxDeliveries(maxDeliveries)
                     .container(container);
             copy.classes = classes;
+            copy.resolver = resolver;
             copy.components.addAll(components);
-            return new EntityType<>(copy);
+            return copy;
         }
     }
 }

@@ -106,13 +106,13 @@ public final class DeploymentReader {
     }
 
     /**
-     * Returns whether a name is a key of a queue, a shard group or a bean, which only its name makes known. A variable
-     * does not tell the case of a bean's name, so it can only override a key that another source spells.
+     * Returns whether a name is a key of a queue, a shard group, an entity or a bean, which only its name makes known.
+     * A variable does not tell the case of a bean's name, so it can only override a key that another source spells.
      */
     private static boolean isNamedKey(String name) {
         return ConfigKeys.known(name)
                 && (name.startsWith("muster.queue.")
-                        || name.startsWith("muster.shard-group.")
+                        || name.startsWith("muster.shard-group.") || name.startsWith("muster.entity.")
                         || (name.startsWith("muster.bean.") && !name.equals(name.toLowerCase(Locale.ROOT))));
     }
 

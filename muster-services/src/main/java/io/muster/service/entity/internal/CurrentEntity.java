@@ -1,6 +1,7 @@
 package io.muster.service.entity.internal;
 
 import io.muster.service.entity.EntityContext;
+import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import java.sql.Connection;
@@ -73,5 +74,20 @@ public final class CurrentEntity implements EntityContext {
     @Override
     public Connection connection() {
         return turn().connection();
+    }
+
+    @Override
+    public <T> EntityRef<T> self(Class<T> api) {
+        return turn().entities().of(type(), api).ref(id());
+    }
+
+    @Override
+    public String shard() {
+        return turn().shard().name();
+    }
+
+    @Override
+    public boolean cancelRequested() {
+        return turn().cancelRequested();
     }
 }

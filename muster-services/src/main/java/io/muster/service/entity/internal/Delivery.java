@@ -19,6 +19,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /** One delivery of a persisted call, up to the entry that records its outcome. */
@@ -166,6 +167,10 @@ final class Delivery implements Activation.Job {
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
         // The shutdown itself may have caused the failure, so the next leader delivers the message again.
         if (!leader.active() || (leader.stopping() && !method.declares(thrown))) {
+            throw new InterruptedException();
+        }
+        if (thrown instanceof CancellationException && lastTurn != null && lastTurn.cancelRequested()) {
+            entity.outdate();
             throw new InterruptedException();
         }
         return method.declares(thrown)

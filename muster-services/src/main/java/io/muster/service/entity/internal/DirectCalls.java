@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,8 @@ final class DirectCalls {
     private void invoke(DirectRequest.Invoke request, String id, CompletableFuture<DirectResponse> response) {
         InboxCommand.Call call = request.call();
         long deadline = Waits.deadline(host(), Duration.ofMillis(request.millis()));
+        BooleanSupplier late =
+                () -> !request.tell() && !Waits.left(host(), deadline).isPositive();
         EntityModel model = worker.registry().find(call.to().type());
         RpcMethod method = model == null ? null : model.method(call.method());
         if (model == null || method == null) {
@@ -89,8 +92,12 @@ final class DirectCalls {
                         entity,
                         id,
                         response,
-                        () -> request.tell() || Waits.left(host(), deadline).isPositive()
-                                ? run(entity, method, id, call, () -> begin(entity, method, request))
+                        () -> !late.getAsBoolean()
+                                ? run(
+                                        entity,
+                                        method,
+                                        new Turn(worker, entity, null, id, call).cancelledWhen(late),
+                                        () -> begin(entity, method, request))
                                 : new DirectResponse.Refused("it is busy"));
             }
         });
@@ -133,13 +140,8 @@ final class DirectCalls {
         worker.dispatch(entity);
     }
 
-    private DirectResponse run(
-            Activation entity,
-            RpcMethod method,
-            String id,
-            InboxCommand.@Nullable Call call,
-            Callable<DirectResponse> code) {
-        Turn.Ending<DirectResponse> ending = new Turn(worker, entity, null, id, call).attempt(code);
+    private DirectResponse run(Activation entity, RpcMethod method, Turn turn, Callable<DirectResponse> code) {
+        Turn.Ending<DirectResponse> ending = turn.attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
         if (failure == null) {
@@ -204,7 +206,11 @@ final class DirectCalls {
                 }
                 return stream == null || request.close()
                         ? MOVED
-                        : run(stream.entity(), stream.method(), id, null, () -> page(request.stream(), stream));
+                        : run(
+                                stream.entity(),
+                                stream.method(),
+                                new Turn(worker, stream.entity(), null, id, null),
+                                () -> page(request.stream(), stream));
             });
         });
     }

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -153,6 +154,14 @@ public final class EntityModel {
         } catch (IllegalArgumentException e) {
             return "sqlTimeout: " + e.getMessage();
         }
+    }
+
+    /** Returns the shard group of an entity. This runs the application's resolver. */
+    String shardGroup(String id) {
+        return Objects.requireNonNull(
+                        type.shardGroupResolver().shardGroup(type.name(), id),
+                        "the ShardGroupResolver returned null: return Optional.empty() for the group of the type")
+                .orElse(type.shardGroup());
     }
 
     EntityType<?> type() {

@@ -50,9 +50,10 @@ public final class EntityModule implements ServiceModule {
         client.serve(InboxQueries.RELIEF);
         client.serve(InboxQueries.LARGEST_STATES);
         EntityRegistry registry = new EntityRegistry(contexts);
-        service = new EntityService(client, registry);
+        EntityService started = new EntityService(client, registry);
+        service = started;
         shards.lead(Inboxes.PART, leader -> {
-            EntityWorker worker = new EntityWorker(leader, registry, sql);
+            EntityWorker worker = new EntityWorker(leader, started, sql);
             workers.put(leader.shard(), worker);
             leader.onEnd(() -> node.host().start("muster-entity", () -> {
                 workers.remove(leader.shard(), worker);

@@ -5,12 +5,18 @@ import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.service.entity.EntityType;
+import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.UserFailures;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The entity types of one node, with what all its shards share. This class is thread-safe. */
@@ -19,6 +25,7 @@ final class EntityRegistry {
     private final Map<Class<?>, TypeCodec<Object>> stateCodecs = new ConcurrentHashMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private final Codecs codecs = new Codecs();
+    private final List<Consumer<EntityTypeRegistered>> listeners = new CopyOnWriteArrayList<>();
     private final CallContexts contexts;
 
     EntityRegistry(CallContexts contexts) {
@@ -29,7 +36,34 @@ final class EntityRegistry {
         return contexts;
     }
 
-    synchronized void register(EntityType<?> type) {
+    void register(EntityType<?> type) {
+        List<Consumer<EntityTypeRegistered>> current;
+        synchronized (this) {
+            add(type);
+            current = List.copyOf(listeners);
+        }
+        current.forEach(listener -> report(listener, type));
+    }
+
+    AutoCloseable listen(Consumer<EntityTypeRegistered> listener) {
+        Map<String, EntityModel> current;
+        synchronized (this) {
+            listeners.add(listener);
+            current = new TreeMap<>(models);
+        }
+        current.values().forEach(model -> report(listener, model.type()));
+        return () -> listeners.remove(listener);
+    }
+
+    private static void report(Consumer<EntityTypeRegistered> listener, EntityType<?> type) {
+        try {
+            listener.accept(new EntityTypeRegistered(type));
+        } catch (Throwable e) {
+            UserFailures.log(Level.WARNING, "a listener failed on the registration of '" + type.name() + "'", e);
+        }
+    }
+
+    private void add(EntityType<?> type) {
         List<String> problems = new ArrayList<>();
         EntityModel model = new EntityModel(
                 type, codecs, (code, where, what) -> problems.add("MUSTER-" + code + " " + where + ": " + what));

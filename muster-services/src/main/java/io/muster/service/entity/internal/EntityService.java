@@ -6,6 +6,7 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.EntityType;
+import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.Address;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterEntities} on one node. */
@@ -47,6 +49,10 @@ final class EntityService implements ClusterEntities {
         return shards;
     }
 
+    EntityRegistry registry() {
+        return registry;
+    }
+
     CallContexts contexts() {
         return registry.contexts();
     }
@@ -60,7 +66,7 @@ final class EntityService implements ClusterEntities {
     }
 
     ShardId locate(EntityModel model, String id) {
-        return shards.layout().locate(model.type().shardGroup(), model.type().name(), id);
+        return shards.layout().locate(model.shardGroup(id), model.type().name(), id);
     }
 
     /** Returns the context of the calling thread, or null if it has none or the shard cannot carry one yet. */
@@ -81,10 +87,13 @@ final class EntityService implements ClusterEntities {
 
     @Override
     public <T> Entities<T> register(EntityType<T> type) {
-        // This refuses an unknown shard group.
-        shards.layout().count(type.shardGroup());
-        registry.register(type);
+        registry.register(new EntityOverrides(shards.node().config()).apply(type, shards.layout()));
         return of(type.name(), type.api());
+    }
+
+    @Override
+    public AutoCloseable onRegistration(Consumer<EntityTypeRegistered> listener) {
+        return registry.listen(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override

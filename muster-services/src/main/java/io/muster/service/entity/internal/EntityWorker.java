@@ -32,6 +32,7 @@ final class EntityWorker implements PartWorker {
     private static final int UNKNOWN_NAMES_MAX = 100;
 
     private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
+    private final EntityService service;
     private final EntityRegistry registry;
     private final SqlSteps sql;
     private final Host host;
@@ -45,9 +46,10 @@ final class EntityWorker implements PartWorker {
     private final Set<String> unknown = new HashSet<>();
     private boolean ended;
 
-    EntityWorker(ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader, EntityRegistry registry, SqlSteps sql) {
+    EntityWorker(ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader, EntityService service, SqlSteps sql) {
         this.leader = leader;
-        this.registry = registry;
+        this.service = service;
+        this.registry = service.registry();
         this.sql = sql;
         this.host = leader.node().host();
         this.direct = new DirectCalls(this);
@@ -56,6 +58,10 @@ final class EntityWorker implements PartWorker {
 
     ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader() {
         return leader;
+    }
+
+    EntityService service() {
+        return service;
     }
 
     EntityRegistry registry() {

@@ -105,7 +105,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         }
         check(method, Turn.current() != null, List.of());
         return new StoredTell(
-                model.type().shardGroup(),
+                service.locate(model, address.id()).group(),
                 address,
                 method.name(),
                 recorded.arguments(),

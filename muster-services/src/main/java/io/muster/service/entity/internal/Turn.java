@@ -1,5 +1,8 @@
 package io.muster.service.entity.internal;
 
+import io.muster.ServiceException;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
@@ -7,6 +10,7 @@ import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.spi.Tracer;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +48,7 @@ final class Turn {
     private long tellBytes;
     private Activation.@Nullable Waiting timedOut;
     private boolean endedCycle;
+    private BooleanSupplier callerGone = () -> false;
 
     /** The result of user code, or what it has thrown. */
     record Ending<R>(@Nullable R value, @Nullable Throwable failure) {}
@@ -72,9 +78,10 @@ final class Turn {
         String error = null;
         CURRENT.set(this);
         try {
-            return entity.type()
-                    .container()
-                    .run(() -> worker.registry().contexts().run(context, code));
+            return entity.type().container().run(() -> {
+                checkShardGroup();
+                return worker.registry().contexts().run(context, code);
+            });
         } catch (Exception e) {
             // The message may quote a sensitive argument.
             error = e.getClass().getName();
@@ -86,6 +93,39 @@ final class Turn {
             // User code may leave the flag set; the leader knows whether the interrupt was Muster's.
             Thread.interrupted();
         }
+    }
+
+    /** Nodes whose resolvers disagree would otherwise run one entity twice, each time with its own state. */
+    private void checkShardGroup() {
+        if (call == null || entity.type().shardGroupResolver().equals(ShardGroupResolver.NONE)) {
+            return;
+        }
+        String resolved = entity.model().shardGroup(address().id());
+        if (!resolved.equals(shard().group())) {
+            throw new ServiceException(
+                    "MUSTER-0851",
+                    ServiceException.Reason.MISUSE,
+                    address() + " was called in the shard group '" + shard().group() + "', but node '"
+                            + worker.leader().node().id() + "' resolves it to '" + Names.shown(resolved, 40)
+                            + "': use the same ShardGroupResolver on all nodes");
+        }
+    }
+
+    ClusterEntities entities() {
+        return worker.service();
+    }
+
+    /** Sets the test of whether the caller of a best-effort call has stopped waiting. */
+    Turn cancelledWhen(BooleanSupplier gone) {
+        callerGone = gone;
+        return this;
+    }
+
+    boolean cancelRequested() {
+        Inboxes.Message stored = message;
+        return !worker.leader().accepting()
+                || callerGone.getAsBoolean()
+                || (stored != null && worker.leader().read(inboxes -> inboxes.message(stored.id()) == null));
     }
 
     /** Only a call from a traced caller gets a span. */

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ShardBalancer {
     private static final String TOPIC = "muster.shards.offer";
-    private static final Duration SETTLE = Duration.ofSeconds(10);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
     private static final Duration ASK = Duration.ofMillis(500);
     private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
 
@@ -33,6 +33,8 @@ final class ShardBalancer {
     private final MusterNode node;
     private final Collection<ShardRunner> runners;
     private final Driver driver;
+    private final Duration delay;
+    private final Duration interval;
     private final Map<String, Map<ShardId, String>> owners = new TreeMap<>();
     private volatile int weight;
     private volatile Offer own = new Offer(0, List.of(), 0);
@@ -53,6 +55,12 @@ final class ShardBalancer {
         this.shards = shards;
         this.node = shards.node();
         this.runners = runners;
+        this.delay = node.config()
+                .duration(ConfigKeys.named("muster.shard.rebalance-delay"))
+                .orElseThrow();
+        this.interval = node.config()
+                .duration(ConfigKeys.named("muster.shard.rebalance-interval"))
+                .orElseThrow();
         this.driver = new Driver(node.host(), "muster-shard-balancer");
         this.weight = node.config()
                 .number(ConfigKeys.named("muster.shard.weight"))
@@ -113,7 +121,8 @@ final class ShardBalancer {
                 handOver(runner, owner);
             } else if (settled && offer.view() == weights.hashCode()) {
                 handOver(runner, owner);
-                break;
+                settledAt = Waits.deadline(node.host(), interval);
+                return interval;
             }
         }
         return Driver.IDLE;
@@ -171,7 +180,7 @@ final class ShardBalancer {
         });
         if (!seen.equals(weights)) {
             weights = seen;
-            settledAt = Waits.deadline(node.host(), SETTLE);
+            settledAt = Waits.deadline(node.host(), delay);
             owners.clear();
             seen.forEach((group, nodes) ->
                     owners.put(group, ShardAssignment.of(shards.layout().of(group), nodes)));
@@ -185,7 +194,7 @@ final class ShardBalancer {
                     .transfer(runner.id().name(), owner, node.config().timing().electionTimeout());
         } catch (MusterException e) {
             // Each try interrupts the shard's work, so the next one waits.
-            settledAt = Waits.deadline(node.host(), SETTLE);
+            settledAt = Waits.deadline(node.host(), Waits.max(delay, AFTER_FAILURE));
             throw e;
         } finally {
             if (!stopped) {

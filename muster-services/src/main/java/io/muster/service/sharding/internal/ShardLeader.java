@@ -94,7 +94,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
 
     /**
      * Starts a thread, or returns false if this leader takes no new work. The thread is interrupted when the leader
-     * ends; a hand-over first waits 2 s for it.
+     * ends; a hand-over first waits {@code muster.shard.handover-timeout} for it.
      */
     public boolean start(String name, Task task) {
         return start(name, task, () -> {});

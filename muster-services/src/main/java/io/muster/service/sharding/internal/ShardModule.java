@@ -144,7 +144,7 @@ public final class ShardModule implements ServiceModule {
                 }
             });
         });
-        long deadline = Waits.deadline(node.host(), grace.plus(ShardRunner.GRACE.multipliedBy(2)));
+        long deadline = Waits.deadline(node.host(), grace.plus(ShardRunner.STEP_DOWN.multipliedBy(2)));
         handovers.forEach(done -> Waits.doneUninterruptibly(node.host(), done, Waits.left(node.host(), deadline)));
     }
 

@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.ConfigKeys;
 import io.muster.Host;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Stalls;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Begins, supervises and ends the work of one shard on this node, as its leadership comes and goes. */
 final class ShardRunner {
-    /** How long running work may continue at a hand-over between running nodes. */
-    static final Duration GRACE = Duration.ofSeconds(2);
+    /** How long a node that stops waits for another to take a shard. */
+    static final Duration STEP_DOWN = Duration.ofSeconds(2);
 
     private static final Duration WHILE_LEADING = Duration.ofMillis(250);
 
@@ -87,6 +88,11 @@ final class ShardRunner {
 
     private Duration step() {
         Running now = running;
+        if (now != null && !suspended && !eligible()) {
+            // The node has lost the group's label, and may find no node to take the shard.
+            suspend();
+            resume();
+        }
         if (now != null
                 && (!now.tenure().active()
                         || shards.local(id, ShardState::token) > now.tenure().token())) {
@@ -150,7 +156,7 @@ final class ShardRunner {
     /** Returns whether this node has the label and the number of shards that the shard's group requires. */
     boolean eligible() {
         int recorded = shards.recorded(id.group());
-        return shards.layout().admits(id.group(), shards.node().config().node().labels())
+        return shards.layout().admits(id.group(), shards.node().administration().labels())
                 && (recorded == 0 || recorded == shards.layout().count(id.group()));
     }
 
@@ -195,7 +201,10 @@ final class ShardRunner {
 
     /** Lets running work finish, interrupts the rest, and begins nothing until {@link #resume}. */
     void suspend() {
-        suspend(GRACE);
+        suspend(shards.node()
+                .config()
+                .duration(ConfigKeys.named("muster.shard.handover-timeout"))
+                .orElseThrow());
     }
 
     private void suspend(Duration grace) {
@@ -235,7 +244,7 @@ final class ShardRunner {
 
     private void stepDown() {
         if (shards.node().isLeader(id.name())) {
-            shards.node().administration().stepDown(id.name(), GRACE);
+            shards.node().administration().stepDown(id.name(), STEP_DOWN);
         }
     }
 
