@@ -198,6 +198,9 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.service"/>
+    <subpackage name="http">
+      <allow pkg="com.sun.net.httpserver"/>
+    </subpackage>
   </subpackage>
 
   <!-- The engine for Temporal implements the ports of the workflows. -->

@@ -139,6 +139,6 @@ final class SecurityKeys {
     }
 
     static boolean isSecret(String name) {
-        return name.matches(".*[.-](secret|password|token|api-key)s?");
+        return name.matches(".*[.-](secret|password|token|api-key|webhook-url)s?");
     }
 }

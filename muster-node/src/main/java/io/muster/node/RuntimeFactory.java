@@ -15,6 +15,7 @@ import io.muster.node.storage.BackupKeys;
 import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.io.InputStream;
@@ -59,8 +60,19 @@ public final class RuntimeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
+        return start(config, groups, kinds, schema, storage, PeerExtensions.NONE);
+    }
+
+    @Override
+    public RunningNode start(
+            MusterConfig config,
+            Map<String, CommandHandler> groups,
+            Map<String, Supplier<CommandHandler>> kinds,
+            long schema,
+            Storage storage,
+            PeerExtensions peers) {
         prepare(config);
-        RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage).start();
+        RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage, peers).start();
         // A simulated node makes no progress while its caller waits here.
         if (environment.equals(NodeEnvironment.REAL)) {
             RecoveryCheck.await(node, groups.keySet(), environment);

@@ -75,6 +75,31 @@ public interface NodeFactory {
             Storage storage);
 
     /**
+     * Starts a node with the application's authenticators and discovery.
+     *
+     * @param config the validated configuration
+     * @param groups handler of each group by name
+     * @param kinds the handler factory for each kind of group created at run time
+     * @param schema fingerprint of all commands that this build can apply, 0 if there is none
+     * @param storage the storage of the node
+     * @param peers the authenticators and the discovery
+     * @return the node
+     * @throws UnsupportedOperationException if there are extensions and this factory would ignore them
+     */
+    default RunningNode start(
+            MusterConfig config,
+            Map<String, CommandHandler> groups,
+            Map<String, Supplier<CommandHandler>> kinds,
+            long schema,
+            Storage storage,
+            PeerExtensions peers) {
+        if (!peers.equals(PeerExtensions.NONE)) {
+            throw new UnsupportedOperationException(getClass().getName() + " supports no authenticators or discovery");
+        }
+        return start(config, groups, kinds, schema, storage);
+    }
+
+    /**
      * {@return the offline tools for the data directory of a stopped node}
      *
      * @param directory the data directory, which this method does not read

@@ -38,6 +38,7 @@ import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.journal.ClosedStore;
 import io.muster.service.workflow.internal.journal.WorkflowModule;
+import io.muster.spi.BackupTarget;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.ContextCarrier;
 import java.io.OutputStream;
@@ -86,6 +87,7 @@ public final class Services implements AutoCloseable {
     private final JdbcSteps sql;
     private final ClosedStore closedWorkflows;
     private final Optional<BackupSchedule> backups;
+    private final Optional<AlertWebhook> alerts;
     private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
     private volatile boolean ownsNode;
@@ -100,6 +102,7 @@ public final class Services implements AutoCloseable {
             modules.computeIfAbsent(service, this::create);
         }
         this.backups = BackupSchedule.of(config);
+        this.alerts = AlertWebhook.of(config);
         if (backups.isPresent() || services.contains(Service.TOPICS) || services.contains(Service.OUTBOX)) {
             modules.computeIfAbsent(Service.LOCKS, this::create);
         }
@@ -195,6 +198,7 @@ public final class Services implements AutoCloseable {
         if (node != null) {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
+        alerts.ifPresent(webhook -> webhook.start(running));
         if (!config.membership().witness()) {
             sql.start(running.host());
             stalls.start(running);
@@ -330,6 +334,15 @@ public final class Services implements AutoCloseable {
     }
 
     /**
+     * Adds a receiver of the scheduled backups that this node writes. Add the same targets on all nodes.
+     *
+     * @param target the target; it gets nothing unless {@code muster.backup.cron} is set
+     */
+    public void addBackupTarget(BackupTarget target) {
+        backups.ifPresentOrElse(schedule -> schedule.targets().add(target), BackupSchedule::warnOfUnusedTarget);
+    }
+
+    /**
      * Sets the database of the methods with {@code sql = true}, which wait until there is one.
      *
      * @param database a pool of connections to PostgreSQL, MariaDB or MySQL
@@ -453,6 +466,8 @@ public final class Services implements AutoCloseable {
         if (known == null || !closed.compareAndSet(false, true)) {
             return;
         }
+        // First, so that an orderly stop raises no alerts.
+        alerts.ifPresent(AlertWebhook::stop);
         try {
             drain();
             if (!config.membership().witness()) {

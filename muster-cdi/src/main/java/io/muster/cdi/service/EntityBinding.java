@@ -1,8 +1,5 @@
 package io.muster.cdi.service;
 
-import io.muster.service.entity.ShardGroupResolver;
-import io.muster.service.entity.internal.EntityOverrides;
-import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
@@ -15,13 +12,16 @@ import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityType;
+import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.entity.OnIdle;
 import io.muster.service.entity.Rpc;
+import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.EntityModel;
+import io.muster.service.entity.internal.EntityOverrides;
 import io.muster.service.sharding.internal.ShardLayout;
 import jakarta.enterprise.context.NormalScope;
-import jakarta.inject.Singleton;
 import jakarta.enterprise.event.Event;
+import jakarta.inject.Singleton;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -89,9 +89,10 @@ final class EntityBinding implements ServiceBinding {
         }
         beans.forEach(bean -> checkMethods(bean, members.contains(bean), inspection.problems()));
         clients.forEach(site -> checkClient(site, inspection.problems()));
-// No error, because the application may register that type at run time.
-for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
- inspection.problems().warning(1640, key, "names no @ClusterEntity. Use one of " + types.keySet()); }
+        // No error, because the application may register that type at run time.
+        for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
+            inspection.problems().warning(1640, key, "names no @ClusterEntity. Use one of " + types.keySet());
+        }
     }
 
     private static List<Class<?>> apis(Class<?> bean) {
@@ -226,12 +227,26 @@ for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keyS
     public void prepare(Services services, BeanAccess access) {
         objects.use(access);
         for (Found found : types.values()) {
-ShardGroupResolver resolver = access.container().createInstance().select(ShardGroupResolvers.class).get().single();
-services.entities().register(found.type().toBuilder().shardGroupResolver(resolver).build()); } }
+            ShardGroupResolver resolver = access.container()
+                    .createInstance()
+                    .select(ShardGroupResolvers.class)
+                    .get()
+                    .single();
+            services.entities()
+                    .register(found.type().toBuilder()
+                            .shardGroupResolver(resolver)
+                            .build());
+        }
+    }
 
-@Override public void start(Services services, BeanAccess access) {
- if (services.runs(Service.ENTITIES)) {
- Event<EntityTypeRegistered> events = access.container().getEvent().select(EntityTypeRegistered.class);
- services.entities().onRegistration(registered -> { var unused = events.fireAsync(registered); events.fire(registered); });
-} }
+    @Override
+    public void start(Services services, BeanAccess access) {
+        if (services.runs(Service.ENTITIES)) {
+            Event<EntityTypeRegistered> events = access.container().getEvent().select(EntityTypeRegistered.class);
+            services.entities().onRegistration(registered -> {
+                var unused = events.fireAsync(registered);
+                events.fire(registered);
+            });
+        }
+    }
 }

@@ -65,7 +65,8 @@ public final class ServiceDeployment {
         beans.add(OutboxProducers.class);
         beans.add(ActivityInterceptor.class);
         beans.add(ActivityMethods.class);
-        beans.add(ContextCarriers.class); beans.add(ShardGroupResolvers.class);
+        beans.add(ContextCarriers.class);
+        beans.add(ShardGroupResolvers.class);
         return beans;
     }
 

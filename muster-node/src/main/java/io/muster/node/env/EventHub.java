@@ -31,6 +31,7 @@ public final class EventHub {
     private final EventLines summary = new EventLines();
     private boolean delivering;
     private long dropped;
+    private boolean droppedForListener;
     private volatile String self = "";
     private long secondBegan;
     private int lines;
@@ -60,6 +61,7 @@ public final class EventHub {
             if (queue.size() == QUEUE) {
                 queue.removeFirst();
                 dropped++;
+                droppedForListener |= !listeners.isEmpty();
             }
             queue.addLast(event);
         } finally {
@@ -124,6 +126,7 @@ public final class EventHub {
         while (true) {
             ClusterEvent next;
             long lost;
+            boolean missed;
             lock.lock();
             try {
                 if (queue.isEmpty() || listeners.isEmpty()) {
@@ -133,11 +136,15 @@ public final class EventHub {
                 next = queue.removeFirst();
                 lost = dropped;
                 dropped = 0;
+                missed = droppedForListener;
+                droppedForListener = false;
             } finally {
                 lock.unlock();
             }
             if (lost > 0) {
                 LOG.log(Level.WARNING, lost + " events dropped: a listener is too slow, or came late");
+            }
+            if (missed) {
                 deliverToAll(new ClusterEvent.EventsDropped(next.group(), next.term(), self, lost));
             }
             deliverToAll(next);

@@ -96,7 +96,7 @@ class EventHubTest {
     @Test
     void theGroupsOfTheServicesShareTheirLines() {
         List<String> groups = List.of("first", "muster-locks", "muster-shard-0", "muster-shard-1");
-        hub.groups(groups);
+        hub.describe("n1", groups);
         try (LogLines lines = new LogLines()) {
             for (String group : groups) {
                 hub.publish(new ClusterEvent.LeaderElected(group, 1, "summed"));

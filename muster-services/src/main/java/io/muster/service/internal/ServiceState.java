@@ -3,6 +3,7 @@ package io.muster.service.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
+import io.muster.codec.Excerpt;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.Packer;
@@ -13,6 +14,7 @@ import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -196,5 +198,17 @@ public final class ServiceState<C, R> implements CommandHandler {
             throw new IllegalStateException("the service '" + kind + "' has applied commands of level " + publishedLevel
                     + ", and this build supports " + logic.level() + ": deploy the newer release");
         }
+    }
+
+    @Override
+    public String showCommand(byte[] command) {
+        return Excerpt.ofCommand(commands, decode(command));
+    }
+
+    @Override
+    public String showState(String prefix, int limit) {
+        Map<String, Long> sizes = tables.sizes();
+        sizes.keySet().removeIf(name -> !name.startsWith(prefix));
+        return Excerpt.json(sizes);
     }
 }

@@ -84,4 +84,9 @@ public final class SimNodeFactory implements NodeFactory {
     public Backup verify(InputStream in) {
         return production.verify(in);
     }
+
+    @Override
+    public Backup verify(InputStream in, Path keyFile) {
+        return production.verify(in, keyFile);
+    }
 }

@@ -112,7 +112,8 @@ public final class DeploymentReader {
     private static boolean isNamedKey(String name) {
         return ConfigKeys.known(name)
                 && (name.startsWith("muster.queue.")
-                        || name.startsWith("muster.shard-group.") || name.startsWith("muster.entity.")
+                        || name.startsWith("muster.shard-group.")
+                        || name.startsWith("muster.entity.")
                         || (name.startsWith("muster.bean.") && !name.equals(name.toLowerCase(Locale.ROOT))));
     }
 

@@ -42,8 +42,8 @@ final class PlacementPlanner {
     private static final Duration MOVE = Duration.ofSeconds(10);
     /** After so many requests in vain, other shards get their turn for a while. */
     private static final int TRIES = 6;
-    /** How long all members must be present before a shard moves only for balance. */
-    private static final Duration SETTLE = Duration.ofSeconds(10);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
     private static final TypeCodec<Request> REQUESTS = ServiceCodecs.of(Request.class);
     private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
@@ -52,6 +52,10 @@ final class PlacementPlanner {
     private final ShardBalancer balancer;
     private final MusterNode node;
     private final Host host;
+
+    /** How long all members must be present before a shard moves only for balance. */
+    private final Duration delay;
+
     private final Driver driver;
     private final int replicas;
     private final String zonePrefix;
@@ -94,7 +98,9 @@ final class PlacementPlanner {
         this.grace = config.duration(ConfigKeys.named("muster.placement.grace")).orElseThrow();
         this.draining = config.text(ConfigKeys.named("muster.placement.drain")).equals(Optional.of("true"));
         this.startedAt = host.nanoTime();
-        this.settledAt = Waits.deadline(host, SETTLE);
+        this.delay = config.duration(ConfigKeys.named("muster.shard.rebalance-delay"))
+                .orElseThrow();
+        this.settledAt = Waits.deadline(host, delay);
     }
 
     void start() {
@@ -271,14 +277,14 @@ final class PlacementPlanner {
         if (!node.isLeader(shards.clusterGroup())) {
             misplaced = 0;
             problem = "";
-            settledAt = Waits.deadline(host, SETTLE);
+            settledAt = Waits.deadline(host, delay);
             return Driver.IDLE;
         }
         PlacementPlan plan = survey().plan();
         misplaced = plan.repairs().size();
         report(plan.problem().orElse(""));
         if (!plan.calm()) {
-            settledAt = Waits.deadline(host, SETTLE);
+            settledAt = Waits.deadline(host, delay);
         }
         postponed.values().removeIf(until -> !Waits.left(host, until).isPositive());
         boolean balances = misplaced == 0
@@ -336,7 +342,7 @@ final class PlacementPlanner {
             call(Objects.requireNonNull(shard.leader()), new HandOver(shard.id(), to));
         } catch (RequestException e) {
             // Each try interrupts the shard's work, so the next one for balance waits.
-            settledAt = Waits.deadline(host, SETTLE);
+            settledAt = Waits.deadline(host, Waits.max(delay, AFTER_FAILURE));
             Driver.LOG.log(Level.DEBUG, () -> shard.id().name() + " was not handed over: " + e.getMessage());
         }
     }
