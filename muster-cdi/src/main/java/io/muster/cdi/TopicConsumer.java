@@ -28,4 +28,13 @@ public @interface TopicConsumer {
      * topic runs on every node, and subscribes again after it was cut off.
      */
     boolean durable() default true;
+
+    /** {@return the labels that a sending node must have, for a transient topic} */
+    String[] labels() default {};
+
+    /** {@return the longest round-trip time to a sending node, such as {@code 5ms}, for a transient topic} */
+    String maxRoundTrip() default "";
+
+    /** {@return the number of messages of a transient topic that may wait for the method} */
+    int buffer() default 1024;
 }

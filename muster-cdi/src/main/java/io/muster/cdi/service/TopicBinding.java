@@ -1,5 +1,7 @@
 package io.muster.cdi.service;
 
+import io.muster.Member;
+import io.muster.MusterConfig;
 import io.muster.cdi.ChangeStream;
 import io.muster.cdi.TopicConsumer;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -8,6 +10,7 @@ import io.muster.service.Services;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.MessageHandler;
+import io.muster.service.topic.SubscriberOptions;
 import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.Topics;
 import io.muster.service.topic.TransientTopic;
@@ -23,11 +26,13 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -39,7 +44,14 @@ final class TopicBinding implements ServiceBinding {
 
     private record Key(String topic, boolean durable) {}
 
-    private record Consumer(Class<?> bean, Method method, Key key, String name, Type type, boolean wrapped) {}
+    private record Consumer(
+            Class<?> bean,
+            Method method,
+            Key key,
+            String name,
+            Type type,
+            boolean wrapped,
+            SubscriberOptions options) {}
 
     private final Map<Key, Use> uses = new HashMap<>();
     private final Map<String, InjectionSite> injected = new TreeMap<>();
@@ -126,7 +138,27 @@ final class TopicBinding implements ServiceBinding {
         }
         Type type = wrapped ? argument(parameter) : parameter;
         use(key, type, where);
-        consumers.add(new Consumer(bean, method, key, name, type, wrapped));
+        consumers.add(new Consumer(bean, method, key, name, type, wrapped, options(annotation, inspection)));
+    }
+
+    private static SubscriberOptions options(TopicConsumer annotation, Inspection inspection) {
+        SubscriberOptions options = SubscriberOptions.DEFAULT.withBuffer(annotation.buffer());
+        List<String> labels = Member.checkLabels(Stream.of(annotation.labels())
+                .map(inspection::expand)
+                .filter(label -> !label.isBlank())
+                .toList());
+        Optional<Duration> roundTrip = Optional.of(inspection.expand(annotation.maxRoundTrip()))
+                .filter(text -> !text.isBlank())
+                .map(MusterConfig::duration);
+        if (!labels.isEmpty() || roundTrip.isPresent()) {
+            options = options.withProducers(member -> member.labels().containsAll(labels)
+                    && roundTrip.map(member::isWithin).orElse(true));
+        }
+        if (annotation.durable() && !options.equals(SubscriberOptions.DEFAULT)) {
+            throw new IllegalArgumentException(
+                    "sets labels, maxRoundTrip or buffer for a durable topic. Remove them, or add durable = false");
+        }
+        return options;
     }
 
     private static void check(String where, Inspection inspection, Runnable check) {
@@ -197,15 +229,16 @@ final class TopicBinding implements ServiceBinding {
                         .consume(
                                 consumer.name, message -> handler.handle(consumer.wrapped ? message : message.value()));
             } else {
-                subscribe(services.topics().transientTopic(consumer.key.topic, consumer.type), handler);
+                subscribe(
+                        services.topics().transientTopic(consumer.key.topic, consumer.type), consumer.options, handler);
             }
         }
     }
 
-    private static void subscribe(TransientTopic<?> topic, MessageHandler<Object> handler) {
-        var unused = topic.subscribe(handler::handle).closed().thenAccept(reason -> {
+    private static void subscribe(TransientTopic<?> topic, SubscriberOptions options, MessageHandler<Object> handler) {
+        var unused = topic.subscribe(options, handler::handle).closed().thenAccept(reason -> {
             if (reason != CloseReason.STOPPED) {
-                subscribe(topic, handler);
+                subscribe(topic, options, handler);
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.muster.service.topic;
 
-/** Why a {@link Subscription} has ended. */
+/** Why a {@link Subscription}, or a channel between a producer and a subscriber, has ended. */
 public enum CloseReason {
     /** The application closed it. */
     CLOSED,
@@ -9,5 +9,11 @@ public enum CloseReason {
     /** A transient subscriber fell too far behind. Its waiting messages were dropped. */
     TOO_SLOW,
     /** A transient subscriber got a message of another type, or one that it cannot decode. */
-    WRONG_TYPE
+    WRONG_TYPE,
+    /** The other end does not exist, or its node is unreachable. */
+    NOT_FOUND,
+    /** The options of one end exclude the node of the other. */
+    NOT_ALLOWED,
+    /** The producer has its greatest number of consumers. */
+    NO_CAPACITY
 }

@@ -1,5 +1,6 @@
 package io.muster.service.topic;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** A consumer or subscriber on this node. */
@@ -10,4 +11,9 @@ public interface Subscription extends AutoCloseable {
     /** Ends the subscription. A durable consumer's handler is interrupted, and has 15 seconds to return. */
     @Override
     void close();
+
+    /** {@return the channels to a transient subscriber, one for each node that it has heard from} */
+    default List<ChannelStatus> channels() {
+        return List.of();
+    }
 }

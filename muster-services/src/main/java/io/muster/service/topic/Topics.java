@@ -73,4 +73,9 @@ public interface Topics {
      * @throws io.muster.ServiceException if there is no such topic
      */
     void delete(String topic);
+
+    /** {@return this node's ends of the channels of all transient topics} */
+    default List<ChannelStatus> channels() {
+        return List.of();
+    }
 }

@@ -1,5 +1,11 @@
 package io.muster.service.topic;
 
+import io.muster.Conditions;
+import io.muster.Member;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
 /**
  * A topic outside the log. It needs no quorum and stores nothing. This interface is thread-safe.
  *
@@ -21,4 +27,73 @@ public interface TransientTopic<T> {
      * @return the subscription
      */
     Subscription subscribe(MessageHandler<T> handler);
+
+    /**
+     * Like {@link #subscribe(MessageHandler)}, with options.
+     *
+     * @param options the producers and the buffer
+     * @param handler receives the messages
+     * @return the subscription
+     */
+    default Subscription subscribe(SubscriberOptions options, MessageHandler<T> handler) {
+        throw unsupported();
+    }
+
+    /**
+     * Subscribes on this node, for an application that takes the messages itself.
+     *
+     * @param options the producers and the buffer
+     * @return the subscription
+     */
+    default TopicReceiver<T> receiver(SubscriberOptions options) {
+        throw unsupported();
+    }
+
+    /**
+     * Returns a publisher that gives each of its subscribers a subscription on this node. It signals completion for
+     * {@link CloseReason#CLOSED}, and a {@link SubscriptionClosedException} for the other reasons.
+     *
+     * @param options the producers and the buffer of each subscription
+     * @return the publisher
+     */
+    default Flow.Publisher<T> publisher(SubscriberOptions options) {
+        throw unsupported();
+    }
+
+    /**
+     * Like {@link #producer(ProducerOptions, Consumer)}, but undelivered messages are only counted.
+     *
+     * @param options the consumers and their buffers
+     * @return the producer
+     */
+    default TopicProducer<T> producer(ProducerOptions options) {
+        return producer(options, undelivered -> {});
+    }
+
+    /**
+     * Opens this node's producer of the topic. Until it is closed, {@link #publish} uses its channels too.
+     *
+     * @param options the consumers and their buffers
+     * @param sink receives each message that is given up, once for each channel; it must be thread-safe and not block
+     * @return the producer
+     * @throws io.muster.ServiceException if this node has an open producer of the topic
+     */
+    default TopicProducer<T> producer(ProducerOptions options, Consumer<Undelivered<T>> sink) {
+        throw unsupported();
+    }
+
+    /**
+     * Returns the conditions on the number of subscribers on reachable nodes. They are checked four times a second. The
+     * result lists a member once for each of its subscribers.
+     *
+     * @param nodes selects the nodes that count; it must not block
+     * @return the conditions, whose futures behave as those of {@link Conditions}
+     */
+    default Conditions.Count subscribers(Predicate<? super Member> nodes) {
+        throw unsupported();
+    }
+
+    private UnsupportedOperationException unsupported() {
+        return new UnsupportedOperationException(getClass().getName() + " has no streams");
+    }
 }

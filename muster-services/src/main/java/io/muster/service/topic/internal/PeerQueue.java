@@ -61,7 +61,7 @@ final class PeerQueue {
     private void send() {
         for (List<Message> batch = next(); !batch.isEmpty(); batch = next()) {
             try {
-                byte[] body = Batch.CODEC.encode(new Batch(batch));
+                byte[] body = Batch.CODEC.encode(new Batch(batch, node.id()));
                 node.host()
                         .await(
                                 node.requests().send(peer, TransientHub.REQUEST_TOPIC, body, TIMEOUT),

@@ -13,6 +13,7 @@ import io.muster.service.internal.TimerDriver;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.TaskStatus;
+import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
@@ -126,7 +127,7 @@ public final class TopicModule implements ServiceModule, Topics {
 
     @Override
     public TransientTopic<?> transientTopic(String name, Type type) {
-        return running().hub.topic(MessageType.checkName("topic", name), type(type));
+        return new TransientView<>(running().hub, MessageType.checkName("topic", name), type(type));
     }
 
     @Override
@@ -135,6 +136,11 @@ public final class TopicModule implements ServiceModule, Topics {
                 .sorted()
                 .map(name -> tables.status(name, ""))
                 .toList());
+    }
+
+    @Override
+    public List<ChannelStatus> channels() {
+        return running().hub.channels();
     }
 
     /** Checks and encodes a message. It needs no quorum. */

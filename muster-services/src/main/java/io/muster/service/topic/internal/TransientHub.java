@@ -1,32 +1,45 @@
 package io.muster.service.topic.internal;
 
+import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.WorkflowThread;
+import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
-import io.muster.service.topic.MessageHandler;
-import io.muster.service.topic.Subscription;
-import io.muster.service.topic.TransientTopic;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of transient topics to the other members and to this node's subscribers. Thread-safe. */
 final class TransientHub {
     static final String REQUEST_TOPIC = "muster-topics";
 
+    /** How often producers and conditions look for subscribers. */
+    static final Duration PERIOD = Duration.ofMillis(250);
+
     private static final int SUBSCRIBERS_MAX = 10_000;
-    private static final long MEMBERS_NANOS = 1_000_000_000L;
+
+    /** Each producer may have one request open to each member, of the 1,000 that all services share. */
+    private static final int PRODUCERS_MAX = 256;
 
     record Message(String topic, String type, Bytes value) {
         /** What it takes in a queue and in a request, at most. */
@@ -35,81 +48,197 @@ final class TransientHub {
         }
     }
 
-    /** The body of a request. */
-    record Batch(List<Message> messages) {
+    /** The body of a request. A release without streams neither sends nor reads its origin. */
+    record Batch(List<Message> messages, @Nullable String from) {
         static final TypeCodec<Batch> CODEC = ServiceCodecs.of(Batch.class);
     }
 
     private final MusterNode node;
     private final HandlerScope scope;
     private final List<TransientSubscriber<?>> subscribers = new CopyOnWriteArrayList<>();
+    private final Map<String, ChannelProducer<?>> producers = new ConcurrentSkipListMap<>();
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicBoolean maintained = new AtomicBoolean();
+    private final long incarnation;
+    private final Driver maintenance;
+    private final SubscriberConditions conditions;
+    private Map<String, Member> members = Map.of();
     private Map<String, PeerQueue> peers = Map.of();
-    private long peersUntil;
+    private long membersUntil;
+    private volatile boolean stopped;
 
     TransientHub(MusterNode node, HandlerScope scope) {
         this.scope = scope;
         this.node = node;
-        // The handler ends with the node.
-        var unused = node.requests().serve(REQUEST_TOPIC, body -> {
-            Objects.requireNonNull(Batch.CODEC.decode(body)).messages.forEach(this::deliver);
+        // Short enough that the numbers of subscribers stay exact in JSON.
+        this.incarnation = 1
+                + new SplittableRandom(
+                                node.host().clock().millis() ^ node.host().nanoTime())
+                        .nextLong(1L << 50);
+        this.maintenance = Driver.forUserCode(node.host(), "muster-topic-channels");
+        this.conditions = new SubscriberConditions(this, node);
+        // The handlers end with the node.
+        node.requests().serve(REQUEST_TOPIC, body -> {
+            Batch batch = Objects.requireNonNull(Batch.CODEC.decode(body));
+            batch.messages.forEach(message -> deliver(batch.from, message));
             return CompletableFuture.completedFuture(new byte[0]);
         });
+        node.requests().serve(ChannelExchange.TOPIC, body -> CompletableFuture.completedFuture(exchange(body)));
     }
 
-    <T> TransientTopic<T> topic(String name, MessageType<T> type) {
-        return new TransientTopic<>() {
-            @Override
-            public void publish(T value) {
-                WorkflowThread.forbid("a topic");
-                Message message = new Message(name, type.name(), type.encode(value));
-                peers().values().forEach(peer -> peer.add(message));
-                deliver(message);
-            }
+    MusterNode node() {
+        return node;
+    }
 
-            @Override
-            public Subscription subscribe(MessageHandler<T> handler) {
-                WorkflowThread.forbid("a topic");
-                if (subscribers.size() >= SUBSCRIBERS_MAX) {
-                    throw new OverloadedException(
-                            "the " + SUBSCRIBERS_MAX + " subscribers of this node", Driver.IDLE, null);
+    HandlerScope scope() {
+        return scope;
+    }
+
+    SubscriberConditions conditions() {
+        return conditions;
+    }
+
+    /** Returns a number that differs at each start of this node. */
+    long incarnation() {
+        return incarnation;
+    }
+
+    long nextNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    Stream<TransientSubscriber<?>> subscribers(String topic) {
+        return subscribers.stream().filter(subscriber -> subscriber.topic().equals(topic));
+    }
+
+    void add(TransientSubscriber<?> subscriber) {
+        if (subscribers.size() >= SUBSCRIBERS_MAX) {
+            throw new OverloadedException("the " + SUBSCRIBERS_MAX + " subscribers of this node", Driver.IDLE, null);
+        }
+        subscribers.add(subscriber);
+        if (stopped) {
+            subscriber.close(CloseReason.STOPPED);
+        }
+        startMaintenance();
+    }
+
+    void add(String topic, ChannelProducer<?> producer) {
+        if (producers.size() >= PRODUCERS_MAX) {
+            throw new OverloadedException(
+                    "the list of " + PRODUCERS_MAX + " producers of this node", Driver.IDLE, null);
+        }
+        if (producers.putIfAbsent(topic, producer) != null) {
+            throw new ServiceException(
+                    "MUSTER-0957",
+                    ServiceException.Reason.CONFLICT,
+                    "node '" + node.id() + "' already has a producer of topic '" + topic
+                            + "': share it, or close it first");
+        }
+        if (stopped) {
+            producer.beginClose(CloseReason.STOPPED);
+        }
+        startMaintenance();
+    }
+
+    void remove(TransientSubscriber<?> subscriber) {
+        subscribers.remove(subscriber);
+    }
+
+    void remove(String topic, ChannelProducer<?> producer) {
+        producers.remove(topic, producer);
+    }
+
+    /** Starts the periodic work at its first need, so that a node without streams has no thread for it. */
+    void startMaintenance() {
+        if (!stopped && maintained.compareAndSet(false, true)) {
+            maintenance.start(() -> {
+                Set<String> ids = members().keySet();
+                subscribers.forEach(subscriber -> subscriber.expireSources(ids));
+                conditions.check();
+                if (node.glance(TopicState.GROUP).phase() == ClusterStatus.Phase.STOPPED) {
+                    // The application closed the node without closing its services.
+                    stop();
                 }
-                TransientSubscriber<T> subscriber =
-                        new TransientSubscriber<>(node, name, type, scope.around(handler), subscribers::remove);
-                subscribers.add(subscriber);
-                return subscriber;
-            }
-        };
+                return PERIOD;
+            });
+        }
+    }
+
+    void publish(Message message) {
+        ChannelProducer<?> producer = producers.get(message.topic());
+        if (producer != null) {
+            producer.publish(message);
+            return;
+        }
+        peers().values().forEach(peer -> peer.add(message));
+        deliver(node.id(), message);
     }
 
     private synchronized Map<String, PeerQueue> peers() {
-        long now = node.host().nanoTime();
-        if (peers.isEmpty() || peersUntil - now <= 0) {
-            Map<String, PeerQueue> current = new TreeMap<>();
-            for (Member member : node.group(TopicState.GROUP).status().members()) {
-                PeerQueue known = peers.get(member.id());
-                if (!member.id().equals(node.id())) {
-                    current.put(member.id(), known == null ? new PeerQueue(node, member.id()) : known);
-                }
-            }
-            peers = current;
-            peersUntil = now + MEMBERS_NANOS;
-        }
+        refreshMembers();
         return peers;
     }
 
-    private void deliver(Message message) {
-        subscribers.forEach(subscriber -> subscriber.offer(message));
+    /** Returns the members by id, including this node. */
+    synchronized Map<String, Member> members() {
+        refreshMembers();
+        return members;
+    }
+
+    private void refreshMembers() {
+        long now = node.host().nanoTime();
+        if (!members.isEmpty() && membersUntil - now > 0) {
+            return;
+        }
+        Map<String, PeerQueue> known = peers;
+        members = new TreeMap<>();
+        peers = new TreeMap<>();
+        for (Member member : node.glance(TopicState.GROUP).members()) {
+            members.put(member.id(), member);
+            if (!member.id().equals(node.id())) {
+                peers.put(
+                        member.id(),
+                        Objects.requireNonNullElseGet(known.get(member.id()), () -> new PeerQueue(node, member.id())));
+            }
+        }
+        membersUntil = now + PERIOD.toNanos();
+    }
+
+    private void deliver(@Nullable String from, Message message) {
+        subscribers(message.topic()).forEach(subscriber -> subscriber.offer(from, message));
+    }
+
+    private byte[] exchange(byte[] body) {
+        ChannelExchange request = Objects.requireNonNull(ChannelExchange.CODEC.decode(body));
+        Map<Long, ChannelExchange.Part> parts = new HashMap<>();
+        request.parts().forEach(part -> parts.put(part.subscriber(), part));
+        return ChannelExchange.Credits.CODEC.encode(new ChannelExchange.Credits(subscribers(request.topic())
+                .limit(ChannelExchange.SUBSCRIBERS_MAX)
+                .map(subscriber -> subscriber.exchange(request, parts.get(subscriber.id())))
+                .toList()));
+    }
+
+    List<ChannelStatus> channels() {
+        List<ChannelStatus> all = new ArrayList<>();
+        producers.values().forEach(producer -> all.addAll(producer.channels()));
+        subscribers.forEach(subscriber -> all.addAll(subscriber.channels()));
+        return all;
     }
 
     /** Ends all subscriptions, and waits for the handlers that are running. */
     void drain(Duration grace) {
         long deadline = Waits.deadline(node.host(), grace);
         List<TransientSubscriber<?>> all = List.copyOf(subscribers);
-        stop();
+        all.forEach(subscriber -> subscriber.close(CloseReason.STOPPED));
         all.forEach(each -> Waits.doneUninterruptibly(node.host(), each.idle(), Waits.left(node.host(), deadline)));
     }
 
     void stop() {
-        subscribers.forEach(subscriber -> subscriber.end(CloseReason.STOPPED));
+        stopped = true;
+        maintenance.stop();
+        conditions.stop();
+        subscribers.forEach(subscriber -> subscriber.close(CloseReason.STOPPED));
+        producers.values().forEach(producer -> producer.beginClose(CloseReason.STOPPED));
+        producers.values().forEach(ChannelProducer::close);
     }
 }

@@ -1,86 +1,227 @@
 package io.muster.service.topic.internal;
 
-import io.muster.MusterNode;
+import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.MessageHandler;
-import io.muster.service.topic.Subscription;
+import io.muster.service.topic.SubscriberOptions;
+import io.muster.service.topic.SubscriptionClosedException;
+import io.muster.service.topic.TopicReceiver;
 import io.muster.service.topic.internal.TransientHub.Message;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One subscriber of a transient topic, with its own queue. It has a thread only while messages wait. Thread-safe. */
-final class TransientSubscriber<T> implements Subscription {
-    /** A subscriber is too slow if this many messages wait and the oldest has waited this long. A burst is neither. */
-    private static final int BEHIND = 1024;
+/**
+ * One subscriber of a transient topic, with its buffer and its ends of the channels. With a handler, it has a thread
+ * only while messages wait. Thread-safe.
+ */
+final class TransientSubscriber<T> implements TopicReceiver<T> {
+    /** A published message cuts a subscriber off if the oldest of a full buffer has waited this long. */
+    private static final long LAG_NANOS = 1_000_000_000L;
 
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
     private static final int BYTES_MAX = 16 << 20;
 
     private record Waiting(Message message, long since) {}
 
-    private final MusterNode node;
-    private final String topic;
-    private final MessageType<T> type;
-    private final MessageHandler<T> handler;
-    private final Consumer<TransientSubscriber<?>> onEnd;
-    private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
-    private long bytes;
-    private boolean delivering;
-    private boolean ended;
-
-    TransientSubscriber(
-            MusterNode node,
-            String topic,
-            MessageType<T> type,
-            MessageHandler<T> handler,
-            Consumer<TransientSubscriber<?>> onEnd) {
-        this.node = node;
-        this.topic = topic;
-        this.type = type;
-        this.handler = handler;
-        this.onEnd = onEnd;
+    /** What this subscriber knows of one sending node. */
+    private final class Source {
+        final ChannelMeter meter = new ChannelMeter(hub.node(), ChannelStatus.Direction.INCOMING);
+        long heardAt = host.nanoTime();
+        // Unlike a publisher, a producer is heard also while it has no message.
+        boolean producer;
+        long incarnation;
+        long accepted;
     }
 
-    void offer(Message message) {
-        if (message.topic().equals(topic) && !enqueue(message)) {
+    private final TransientHub hub;
+    private final Host host;
+    private final long id;
+    private final String topic;
+    private final MessageType<T> type;
+    private final SubscriberOptions options;
+    private final MemberFilter producers;
+    private final @Nullable MessageHandler<T> handler;
+    private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final Map<String, Source> sources = new TreeMap<>();
+    private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> arrival = new CompletableFuture<>();
+    private long bytes;
+    private @Nullable CloseReason endWhenEmpty;
+    private volatile @Nullable CloseReason ended;
+
+    TransientSubscriber(
+            TransientHub hub,
+            String topic,
+            MessageType<T> type,
+            SubscriberOptions options,
+            @Nullable MessageHandler<T> handler) {
+        this.hub = hub;
+        this.host = hub.node().host();
+        this.id = hub.incarnation() + hub.nextNumber();
+        this.topic = topic;
+        this.type = type;
+        this.options = options;
+        this.producers = new MemberFilter(topic, options.producers());
+        this.handler = handler;
+        options.source().ifPresent(node -> source(node).producer = true);
+    }
+
+    long id() {
+        return id;
+    }
+
+    String topic() {
+        return topic;
+    }
+
+    private Source source(String node) {
+        return sources.computeIfAbsent(node, added -> new Source());
+    }
+
+    /** A node of a release without streams does not say who it is, so only an unrestricted subscriber takes it. */
+    private boolean wants(@Nullable String node) {
+        return options.source().map(only -> only.equals(node)).orElse(true)
+                && (options.producers().equals(SubscriberOptions.DEFAULT.producers())
+                        || (node != null && producers.selects(hub.members().get(node))));
+    }
+
+    /** Takes a message that was published to all nodes. */
+    void offer(@Nullable String from, Message message) {
+        if (options.source().isEmpty() && wants(from) && !enqueue(from, message)) {
             end(CloseReason.TOO_SLOW);
         }
     }
 
-    private synchronized boolean enqueue(Message message) {
-        long now = node.host().nanoTime();
-        if (ended
+    private synchronized boolean enqueue(@Nullable String from, Message message) {
+        if (ended != null
                 || bytes > BYTES_MAX
-                || (waiting.size() >= BEHIND && now - waiting.getFirst().since >= PATIENCE_NANOS)) {
+                || (waiting.size() >= options.buffer() && host.nanoTime() - waiting.getFirst().since >= LAG_NANOS)) {
             return false;
         }
-        waiting.add(new Waiting(message, now));
+        if (from != null) {
+            Source source = source(from);
+            source.producer = false;
+            source.meter.connect();
+            source.meter.count(message.value());
+        }
+        append(message);
+        return true;
+    }
+
+    private void append(Message message) {
+        waiting.add(new Waiting(message, host.nanoTime()));
         bytes += message.size();
-        if (!delivering) {
-            node.host().start("muster-topic-subscriber", this::deliver);
-            delivering = true;
+        arrival.complete(true);
+        if (handler != null && idle.isDone()) {
+            host.start("muster-topic-subscriber", this::deliver);
             idle = new CompletableFuture<>();
         }
-        return true;
+    }
+
+    /** Takes this subscriber's part of an exchange, if the producer knows it yet, and returns the answer. */
+    ChannelExchange.Credit exchange(ChannelExchange request, ChannelExchange.@Nullable Part part) {
+        boolean wanted = wants(request.from());
+        CloseReason reason = !wanted ? CloseReason.NOT_ALLOWED : part == null ? null : part.ended();
+        ChannelExchange.Credit credit;
+        synchronized (this) {
+            Source source = source(request.from());
+            source.producer = true;
+            source.heardAt = host.nanoTime();
+            if (source.incarnation != request.incarnation()) {
+                if (source.incarnation != 0 && source.meter.isConnected()) {
+                    terminate(request.from(), CloseReason.NOT_FOUND);
+                }
+                source.incarnation = request.incarnation();
+                source.accepted = 0;
+            }
+            if (reason != null) {
+                terminate(request.from(), reason);
+            } else if (part != null && endWhenEmpty == null && ended == null) {
+                accept(source, request.type(), part.items());
+            }
+            credit = new ChannelExchange.Credit(id, wanted && endWhenEmpty == null, source.accepted, free());
+        }
+        if (reason == CloseReason.TOO_SLOW) {
+            end(reason);
+        }
+        endIfEmpty();
+        return credit;
+    }
+
+    private void accept(Source source, String messageType, List<ChannelExchange.Item> items) {
+        source.meter.connect();
+        for (ChannelExchange.Item item : items) {
+            if (item.sequence() > source.accepted && free() > 0) {
+                source.accepted = item.sequence();
+                source.meter.count(item.value());
+                append(new Message(topic, messageType, item.value()));
+            }
+        }
+    }
+
+    private int free() {
+        return bytes >= BYTES_MAX / 2 ? 0 : Math.max(0, options.buffer() - waiting.size());
+    }
+
+    private void terminate(String node, CloseReason reason) {
+        if (endWhenEmpty == null) {
+            source(node).meter.terminate(reason);
+            endWhenEmpty = options.source().equals(Optional.of(node)) ? reason : null;
+        }
+    }
+
+    /** Ends the channels of silent producers, and forgets nodes that are no members. */
+    void expireSources(Set<String> members) {
+        synchronized (this) {
+            long now = host.nanoTime();
+            sources.forEach((node, source) -> {
+                if (source.producer
+                        && source.meter.reason() == null
+                        && now - source.heardAt >= ProducerLink.SILENCE.toNanos()) {
+                    terminate(node, CloseReason.NOT_FOUND);
+                }
+            });
+            sources.entrySet()
+                    .removeIf(source -> !members.contains(source.getKey())
+                            && now - source.getValue().heardAt >= 2 * ProducerLink.SILENCE.toNanos());
+        }
+        endIfEmpty();
+    }
+
+    private void endIfEmpty() {
+        CloseReason reason;
+        synchronized (this) {
+            reason = waiting.isEmpty() && idle.isDone() ? endWhenEmpty : null;
+        }
+        if (reason != null) {
+            end(reason);
+        }
     }
 
     private synchronized @Nullable Message next() {
         Waiting next = waiting.poll();
-        delivering = next != null;
-        if (!delivering) {
+        if (next == null) {
             idle.complete(true);
+            return null;
         }
-        bytes -= next == null ? 0 : next.message.size();
-        return next == null ? null : next.message;
+        bytes -= next.message.size();
+        return next.message;
     }
 
     /** Returns a future that completes when the handler has no message left. */
@@ -91,11 +232,9 @@ final class TransientSubscriber<T> implements Subscription {
     private void deliver() {
         for (Message message = next(); message != null; message = next()) {
             try {
-                T value = decode(message);
-                if (value == null) {
-                    end(CloseReason.WRONG_TYPE);
-                } else {
-                    handler.handle(value);
+                T value = decodeOrEnd(message);
+                if (value != null) {
+                    Objects.requireNonNull(handler).handle(value);
                 }
             } catch (Throwable e) {
                 UserFailures.log(Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
@@ -103,36 +242,87 @@ final class TransientSubscriber<T> implements Subscription {
             // The next message must not inherit an interrupt.
             Thread.interrupted();
         }
+        endIfEmpty();
     }
 
-    private @Nullable T decode(Message message) {
+    private @Nullable T decodeOrEnd(Message message) {
         try {
-            return message.type().equals(type.name()) ? type.decode(message.value()) : null;
+            if (message.type().equals(type.name())) {
+                return type.decode(message.value());
+            }
         } catch (ServiceException e) {
             Driver.LOG.log(Level.WARNING, e.getMessage());
-            return null;
+        }
+        end(CloseReason.WRONG_TYPE);
+        return null;
+    }
+
+    @Override
+    public Optional<T> tryReceive() {
+        WorkflowThread.forbid("a topic");
+        Message message = next();
+        T value = message == null ? null : decodeOrEnd(message);
+        endIfEmpty();
+        CloseReason reason = ended;
+        if (value == null && reason != null) {
+            throw new SubscriptionClosedException(topic, reason);
+        }
+        return Optional.ofNullable(value);
+    }
+
+    @Override
+    public Optional<T> receive(Duration timeout) throws InterruptedException {
+        long deadline = Waits.deadline(host, timeout);
+        Optional<T> message = tryReceive();
+        while (message.isEmpty() && Waits.done(host, arrival(), Waits.left(host, deadline))) {
+            message = tryReceive();
+        }
+        return message;
+    }
+
+    /** Returns a future that is complete when a message waits or the subscription has ended. */
+    private synchronized CompletableFuture<Boolean> arrival() {
+        if (arrival.isDone() && waiting.isEmpty() && ended == null) {
+            arrival = new CompletableFuture<>();
+        }
+        return arrival;
+    }
+
+    private void end(CloseReason reason) {
+        if (detach(reason)) {
+            // The application's stages must not run on the sender's thread.
+            host.start("muster-topic-subscriber", () -> closed.complete(reason));
         }
     }
 
-    void end(CloseReason reason) {
+    /** Ends the subscription, and returns whether it was open. */
+    private boolean detach(CloseReason reason) {
         synchronized (this) {
-            if (ended) {
-                return;
+            if (ended != null) {
+                return false;
             }
-            ended = true;
+            ended = reason;
             waiting.clear();
+            arrival.complete(true);
+            sources.values().stream()
+                    .filter(source -> source.meter.reason() == null)
+                    .forEach(source -> source.meter.terminate(reason));
         }
-        onEnd.accept(this);
-        if (reason == CloseReason.TOO_SLOW || reason == CloseReason.WRONG_TYPE) {
-            node.telemetry().counter("muster_topic_subscribers_cut_total").increment();
+        hub.remove(this);
+        if (reason != CloseReason.CLOSED && reason != CloseReason.STOPPED) {
+            hub.node().telemetry().counter("muster_topic_subscribers_cut_total").increment();
             Driver.LOG.log(
                     Level.WARNING,
                     "MUSTER-0951 a subscriber of " + type.name() + " on topic '" + topic + "' was cut off: " + reason);
-            // The application's stages must not run on the publisher's thread.
-            node.host().start("muster-topic-subscriber", () -> closed.complete(reason));
-        } else {
-            closed.complete(reason);
         }
+        return true;
+    }
+
+    @Override
+    public synchronized List<ChannelStatus> channels() {
+        return sources.entrySet().stream()
+                .map(source -> source.getValue().meter.status(topic, source.getKey(), id, waiting.size()))
+                .toList();
     }
 
     @Override
@@ -142,6 +332,12 @@ final class TransientSubscriber<T> implements Subscription {
 
     @Override
     public void close() {
-        end(CloseReason.CLOSED);
+        close(CloseReason.CLOSED);
+    }
+
+    void close(CloseReason reason) {
+        if (detach(reason)) {
+            closed.complete(reason);
+        }
     }
 }

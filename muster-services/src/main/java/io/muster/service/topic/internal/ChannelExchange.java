@@ -1,0 +1,40 @@
+package io.muster.service.topic.internal;
+
+import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.topic.CloseReason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of a producer to one node. It carries messages and refusals for the subscribers that the producer knows
+ * there, and the response lists the current subscribers. A repetition delivers nothing twice.
+ *
+ * @param incarnation differs at each start of the producer's node, when its sequence numbers begin again
+ */
+record ChannelExchange(String from, long incarnation, String topic, String type, List<Part> parts) {
+    static final String TOPIC = "muster-topics-channels";
+    static final TypeCodec<ChannelExchange> CODEC = ServiceCodecs.of(ChannelExchange.class);
+
+    /** The most subscribers of one topic that a node lists, which bounds the size of requests and responses. */
+    static final int SUBSCRIBERS_MAX = 1000;
+
+    /** A message. Sequence numbers grow, but are not consecutive. */
+    record Item(long sequence, Bytes value) {
+        int size() {
+            return value.size() + 40;
+        }
+    }
+
+    /** The first unacknowledged messages of a connected channel, or the reason of a terminated one. */
+    record Part(long subscriber, List<Item> items, @Nullable CloseReason ended) {}
+
+    /** A subscriber, with the last sequence number that it has accepted and the free places in its buffer. */
+    record Credit(long subscriber, boolean wanted, long accepted, int free) {}
+
+    /** The response. */
+    record Credits(List<Credit> all) {
+        static final TypeCodec<Credits> CODEC = ServiceCodecs.of(Credits.class);
+    }
+}

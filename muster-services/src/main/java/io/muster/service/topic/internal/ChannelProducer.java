@@ -1,0 +1,319 @@
+package io.muster.service.topic.internal;
+
+import io.muster.CommandRejectedException;
+import io.muster.Host;
+import io.muster.Member;
+import io.muster.ServiceException;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import io.muster.service.topic.ChannelStatus;
+import io.muster.service.topic.CloseReason;
+import io.muster.service.topic.MessageHandler;
+import io.muster.service.topic.ProducerOptions;
+import io.muster.service.topic.TopicProducer;
+import io.muster.service.topic.Undelivered;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link TopicProducer}. Its driver admits subscribers and moves the buffers. Thread-safe. */
+final class ChannelProducer<T> implements TopicProducer<T> {
+    private static final Duration FLUSH = Duration.ofSeconds(5);
+    private static final Duration AFTER_FLUSH = Duration.ofSeconds(2);
+
+    private final TransientHub hub;
+    private final Host host;
+    private final String topic;
+    private final MessageType<T> type;
+    private final ProducerOptions options;
+    private final MemberFilter consumers;
+    private final MessageHandler<Undelivered<T>> sink;
+    private final LongAdder undeliveredCount;
+    private final Driver driver;
+    private final CompletableFuture<Boolean> surveyed = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final Map<String, ProducerLink> links = new TreeMap<>();
+    private final Map<OutgoingChannel, ProducerLink> connected = new LinkedHashMap<>();
+    private final List<Undelivered<Bytes>> givenUp = new ArrayList<>();
+    private volatile CompletableFuture<Boolean> progress = new CompletableFuture<>();
+    private volatile @Nullable Thread driverThread;
+    private @Nullable CloseReason closing;
+    private long flushUntil;
+
+    ChannelProducer(
+            TransientHub hub,
+            String topic,
+            MessageType<T> type,
+            ProducerOptions options,
+            MessageHandler<Undelivered<T>> sink) {
+        this.hub = hub;
+        this.host = hub.node().host();
+        this.topic = topic;
+        this.type = type;
+        this.options = options;
+        this.consumers = new MemberFilter(topic, options.consumers());
+        this.sink = sink;
+        this.undeliveredCount = hub.node().telemetry().counter("muster_topic_messages_undelivered_total");
+        this.driver = Driver.forUserCode(host, "muster-topic-producer");
+    }
+
+    /** Starts the driver, and waits briefly until the present subscribers are connected. */
+    void start() {
+        driver.start(this::step);
+        Waits.doneUninterruptibly(host, surveyed, Driver.IDLE);
+    }
+
+    @Override
+    public void send(T message, Duration timeout) throws InterruptedException {
+        Bytes value = encode(message);
+        long deadline = Waits.deadline(host, timeout);
+        while (true) {
+            CompletableFuture<Boolean> next = progress;
+            Result result = offer(value, false);
+            if (result == Result.SENT) {
+                return;
+            }
+            Duration left = Waits.left(host, deadline);
+            if (result == Result.CLOSED || !left.isPositive()) {
+                throw notSent(result, timeout);
+            }
+            Waits.done(host, next, left);
+        }
+    }
+
+    private ServiceException notSent(Result result, Duration timeout) {
+        String why =
+                switch (result) {
+                    case OFFLINE ->
+                        "fewer than " + options.minConsumers() + " consumers have connected within " + timeout
+                                + "; channels() shows the refused ones";
+                    case FULL ->
+                        "the buffer of a consumer has stayed full for " + timeout + "; try again, or lower maxLag";
+                    default -> "the producer is closed; open another";
+                };
+        return new ServiceException(
+                "MUSTER-0956",
+                result == Result.CLOSED ? ServiceException.Reason.CLOSED : ServiceException.Reason.UNAVAILABLE,
+                "a message of topic '" + topic + "' was not sent: " + why);
+    }
+
+    @Override
+    public Result trySend(T message) {
+        return offer(encode(message), false);
+    }
+
+    private Bytes encode(T message) {
+        WorkflowThread.forbid("a topic");
+        return type.encode(message);
+    }
+
+    /** Buffers a message of {@code publish}, which waits neither for consumers nor for space. */
+    void publish(TransientHub.Message message) {
+        if (!message.type().equals(type.name())) {
+            throw new ServiceException(
+                    "MUSTER-0945",
+                    ServiceException.Reason.CONFLICT,
+                    "the producer of topic '" + topic + "' sends " + type.name() + ", not " + message.type()
+                            + ": use two topics");
+        }
+        if (offer(message.value(), true) == Result.CLOSED) {
+            report(new Undelivered<>(message.value(), Optional.empty(), CloseReason.CLOSED));
+        }
+    }
+
+    private Result offer(Bytes value, boolean forced) {
+        if (value.size() > hub.node().config().limits().frameSize() / 2) {
+            throw new CommandRejectedException(
+                    CommandRejectedException.Reason.TOO_LARGE,
+                    "a message of " + value.size() + " bytes: raise muster.limits.frame-size to twice that",
+                    null);
+        }
+        synchronized (this) {
+            if (closing != null) {
+                return Result.CLOSED;
+            }
+            if (!forced && connected.size() < options.minConsumers()) {
+                return Result.OFFLINE;
+            }
+            if (!forced && connected.keySet().stream().anyMatch(OutgoingChannel::isFull)) {
+                return Result.FULL;
+            }
+            if (!connected.isEmpty()) {
+                buffer(new OutgoingChannel.Buffered(
+                        new ChannelExchange.Item(hub.nextNumber(), value), host.nanoTime()));
+                return Result.SENT;
+            }
+        }
+        report(new Undelivered<>(value, Optional.empty(), CloseReason.NOT_FOUND));
+        return Result.SENT;
+    }
+
+    private void buffer(OutgoingChannel.Buffered message) {
+        connected.forEach((channel, link) -> {
+            channel.add(message);
+            if (channel.isOverflowing()) {
+                link.terminate(channel, CloseReason.TOO_SLOW);
+            }
+        });
+        dropTerminated();
+        driver.wake();
+    }
+
+    private void dropTerminated() {
+        connected.keySet().removeIf(channel -> !channel.meter().isConnected());
+    }
+
+    private void report(Undelivered<Bytes> lost) {
+        undeliveredCount.increment();
+        try {
+            sink.handle(new Undelivered<>(type.decode(lost.message()), lost.node(), lost.reason()));
+        } catch (Throwable e) {
+            UserFailures.log(Level.WARNING, "MUSTER-0958 the sink of topic '" + topic + "' failed", e);
+        }
+    }
+
+    private Duration step() {
+        driverThread = Thread.currentThread();
+        Map<String, Member> members = hub.members();
+        Set<String> allowed =
+                members.values().stream().filter(this::allows).map(Member::id).collect(Collectors.toSet());
+        CompletableFuture<Boolean> waiting = progress;
+        List<Undelivered<Bytes>> lost;
+        long pause = TransientHub.PERIOD.toNanos();
+        boolean done;
+        synchronized (this) {
+            long now = host.nanoTime();
+            follow(members.keySet(), now);
+            admit(allowed, now);
+            done = hasClosed(now);
+            for (ProducerLink link : done ? List.<ProducerLink>of() : links.values()) {
+                pause = Math.min(pause, link.send(now, this::exchange, driver::wake));
+            }
+            if (links.values().stream().allMatch(ProducerLink::wasAsked)) {
+                surveyed.complete(true);
+            }
+            lost = List.copyOf(givenUp);
+            givenUp.clear();
+            progress = new CompletableFuture<>();
+        }
+        waiting.complete(true);
+        lost.forEach(this::report);
+        // An interrupt that the application's code has left would end the driver.
+        Thread.interrupted();
+        if (done) {
+            end();
+        }
+        return Duration.ofNanos(pause);
+    }
+
+    private ChannelExchange exchange(List<ChannelExchange.Part> parts) {
+        return new ChannelExchange(hub.node().id(), hub.incarnation(), topic, type.name(), parts);
+    }
+
+    private boolean allows(Member member) {
+        return consumers.selects(member)
+                && options.claims().entrySet().stream().allMatch(claim -> hub.node()
+                        .claims(member.id())
+                        .getOrDefault(claim.getKey(), List.of())
+                        .containsAll(claim.getValue()));
+    }
+
+    /** Keeps one link for each member, and takes the responses. */
+    private void follow(Set<String> members, long now) {
+        members.forEach(
+                id -> links.computeIfAbsent(id, added -> new ProducerLink(hub.node(), id, options, givenUp::add)));
+        links.forEach((id, link) -> {
+            link.receive(now);
+            if (!members.contains(id)) {
+                link.terminateAll(CloseReason.NOT_FOUND);
+            }
+        });
+        links.keySet().retainAll(members);
+        dropTerminated();
+    }
+
+    private void admit(Set<String> allowed, long now) {
+        links.forEach((id, link) -> link.channels().forEach(channel -> {
+            CloseReason refusal =
+                    link.isSilent(now) ? CloseReason.NOT_FOUND : refusal(channel, allowed.contains(id), now);
+            if (refusal == null) {
+                link.connect(channel);
+                connected.put(channel, link);
+            } else {
+                link.terminate(channel, refusal);
+                connected.remove(channel);
+            }
+        }));
+    }
+
+    private @Nullable CloseReason refusal(OutgoingChannel channel, boolean allowed, long now) {
+        if (channel.meter().reason() == CloseReason.TOO_SLOW || channel.isTooSlow(now)) {
+            return CloseReason.TOO_SLOW;
+        }
+        if (!allowed || !channel.isWanted()) {
+            return CloseReason.NOT_ALLOWED;
+        }
+        if (closing != null) {
+            // A subscriber that lacks messages must not take the end for an orderly one.
+            return channel.isEmpty() ? closing : now - flushUntil >= 0 ? CloseReason.TOO_SLOW : null;
+        }
+        return connected.containsKey(channel) || connected.size() < options.maxConsumers()
+                ? null
+                : CloseReason.NO_CAPACITY;
+    }
+
+    private boolean hasClosed(long now) {
+        return closing != null
+                && connected.isEmpty()
+                && (links.values().stream().allMatch(ProducerLink::isSettled)
+                        || now - flushUntil >= AFTER_FLUSH.toNanos());
+    }
+
+    private void end() {
+        driver.stop();
+        hub.remove(topic, this);
+        ended.complete(true);
+    }
+
+    @Override
+    public synchronized List<ChannelStatus> channels() {
+        List<ChannelStatus> all = new ArrayList<>();
+        links.forEach((id, link) -> link.channels().forEach(channel -> all.add(channel.status(topic, id))));
+        all.sort(Comparator.comparing(ChannelStatus::node).thenComparingLong(ChannelStatus::subscriber));
+        return all;
+    }
+
+    /** Refuses further messages, and returns the time by which the driver should have ended. */
+    synchronized long beginClose(CloseReason reason) {
+        if (closing == null) {
+            closing = reason;
+            flushUntil = Waits.deadline(host, FLUSH);
+            driver.wake();
+        }
+        return flushUntil + AFTER_FLUSH.toNanos();
+    }
+
+    @Override
+    public void close() {
+        long deadline = beginClose(CloseReason.CLOSED);
+        if (!Thread.currentThread().equals(driverThread)) {
+            Waits.doneUninterruptibly(host, ended, Waits.left(host, deadline));
+            // A driver that is stuck in the application's code must not keep the topic's name.
+            hub.remove(topic, this);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.muster.service.topic.internal;
+
+import io.muster.Member;
+import io.muster.service.internal.UserFailures;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An application's predicate on members. One that throws selects no member, and is logged once. Thread-safe. */
+final class MemberFilter {
+    private final String topic;
+    private final Predicate<? super Member> predicate;
+    private final AtomicBoolean logged = new AtomicBoolean();
+
+    MemberFilter(String topic, Predicate<? super Member> predicate) {
+        this.topic = topic;
+        this.predicate = predicate;
+    }
+
+    boolean selects(@Nullable Member member) {
+        try {
+            return member != null && predicate.test(member);
+        } catch (Throwable e) {
+            UserFailures.log(
+                    logged.getAndSet(true) ? Level.DEBUG : Level.WARNING,
+                    "MUSTER-0958 a predicate of topic '" + topic + "' failed, so it excludes the node",
+                    e);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.muster.service.topic.internal;
+
+import io.muster.MusterNode;
+import io.muster.service.internal.Bytes;
+import io.muster.service.topic.CloseReason;
+import io.muster.service.topic.ProducerOptions;
+import io.muster.service.topic.Undelivered;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The channels of a producer to the subscribers of one node. One exchange is open at a time, which keeps the order.
+ * The producer's lock guards this class.
+ */
+final class ProducerLink {
+    /** A node that has not responded for this long has lost its channels. */
+    static final Duration SILENCE = Duration.ofSeconds(5);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final long IDLE_NANOS = TransientHub.PERIOD.toNanos();
+    private static final long BACKOFF_MIN_NANOS = 1_000_000;
+    private static final long BACKOFF_MAX_NANOS = 50_000_000;
+
+    private final MusterNode node;
+    private final String peer;
+    private final ProducerOptions options;
+    private final Consumer<Undelivered<Bytes>> undelivered;
+    private final LinkedHashMap<Long, OutgoingChannel> channels = new LinkedHashMap<>();
+    private @Nullable CompletableFuture<byte[]> response;
+    private boolean asked;
+    private boolean failed;
+    private boolean unannounced = true;
+    private long sentAt;
+    private long heardAt;
+    private long backoff = BACKOFF_MIN_NANOS;
+
+    ProducerLink(MusterNode node, String peer, ProducerOptions options, Consumer<Undelivered<Bytes>> undelivered) {
+        this.node = node;
+        this.peer = peer;
+        this.options = options;
+        this.undelivered = undelivered;
+        this.heardAt = node.host().nanoTime();
+    }
+
+    Collection<OutgoingChannel> channels() {
+        return channels.values();
+    }
+
+    /** Returns whether an exchange has ended, so that the subscribers of a reachable node are known. */
+    boolean wasAsked() {
+        return asked;
+    }
+
+    /** Returns whether the subscribers, if any, were told the state of their channels or cannot be told. */
+    boolean isSettled() {
+        return channels.isEmpty() || (response == null && !unannounced);
+    }
+
+    void connect(OutgoingChannel channel) {
+        unannounced |= !channel.meter().isConnected();
+        channel.meter().connect();
+    }
+
+    /** Ends a channel. One that is too slow keeps that reason, because its subscriber must learn of the gap. */
+    void terminate(OutgoingChannel channel, CloseReason reason) {
+        if (channel.meter().reason() != reason && channel.meter().reason() != CloseReason.TOO_SLOW) {
+            unannounced = true;
+            channel.terminate(
+                    reason, message -> undelivered.accept(new Undelivered<>(message, Optional.of(peer), reason)));
+        }
+    }
+
+    void terminateAll(CloseReason reason) {
+        channels.values().forEach(channel -> terminate(channel, reason));
+    }
+
+    boolean isSilent(long now) {
+        return failed && now - heardAt >= SILENCE.toNanos();
+    }
+
+    /** Takes the response of the open exchange if it has arrived. */
+    void receive(long now) {
+        CompletableFuture<byte[]> ended = response;
+        if (ended == null || !ended.isDone()) {
+            return;
+        }
+        response = null;
+        asked = true;
+        failed = ended.isCompletedExceptionally();
+        if (failed) {
+            return;
+        }
+        heardAt = now;
+        Set<Long> gone = new TreeSet<>(channels.keySet());
+        for (ChannelExchange.Credit credit : Objects.requireNonNull(ChannelExchange.Credits.CODEC.decode(ended.join()))
+                .all()) {
+            gone.remove(credit.subscriber());
+            channels.computeIfAbsent(credit.subscriber(), id -> new OutgoingChannel(node, id, options))
+                    .onCredit(credit);
+        }
+        for (long subscriber : gone) {
+            OutgoingChannel channel = Objects.requireNonNull(channels.remove(subscriber));
+            if (channel.meter().isConnected()) {
+                terminate(channel, CloseReason.NOT_FOUND);
+            }
+        }
+    }
+
+    /** Begins an exchange if one is due, and returns the nanoseconds until the next may be. */
+    long send(long now, Function<List<ChannelExchange.Part>, ChannelExchange> request, Runnable onResponse) {
+        if (response != null) {
+            return IDLE_NANOS;
+        }
+        boolean urgent = unannounced || (!failed && channels.values().stream().anyMatch(OutgoingChannel::canSend));
+        // A subscriber does not report that its buffer has space again, so the producer asks.
+        boolean blocked = !channels.values().stream().allMatch(OutgoingChannel::isEmpty);
+        long wait = urgent ? 0 : sentAt + (blocked ? backoff : IDLE_NANOS) - now;
+        if (wait > 0) {
+            return wait;
+        }
+        backoff = urgent ? BACKOFF_MIN_NANOS : Math.min(2 * backoff, BACKOFF_MAX_NANOS);
+        unannounced = false;
+        sentAt = now;
+        response = node.requests()
+                .send(peer, ChannelExchange.TOPIC, ChannelExchange.CODEC.encode(request.apply(parts())), TIMEOUT);
+        var unused = response.whenComplete((body, failure) -> onResponse.run());
+        return IDLE_NANOS;
+    }
+
+    /** A channel that has sent moves to the end, so that all get their share of the requests. */
+    private List<ChannelExchange.Part> parts() {
+        List<ChannelExchange.Part> parts = new ArrayList<>();
+        long budget = failed ? 0 : Math.min(512 << 10, node.config().limits().frameSize() / 4);
+        for (OutgoingChannel channel : List.copyOf(channels.values())) {
+            ChannelExchange.Part part = channel.next(budget);
+            parts.add(part);
+            if (!part.items().isEmpty()) {
+                budget -= part.items().stream()
+                        .mapToInt(ChannelExchange.Item::size)
+                        .sum();
+                channels.putLast(part.subscriber(), channel);
+            }
+        }
+        return parts;
+    }
+}
