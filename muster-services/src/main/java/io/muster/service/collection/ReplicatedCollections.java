@@ -1,6 +1,8 @@
 package io.muster.service.collection;
 
 import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Gives access to the collections by name. Obtaining one does not contact the cluster. The first write stores its kind
@@ -67,4 +69,28 @@ public interface ReplicatedCollections {
      * @param name the name of the collection
      */
     void delete(String name);
+
+    /**
+     * Restricts a name to the nodes whose ticket has a claim, in addition to its earlier restrictions. The calling node
+     * must have all these claims. The restriction is stored, and outlasts the content of the collection.
+     *
+     * <p>This guards against mistakes and keeps nothing secret: every member still stores a replica.
+     *
+     * @param name the name of the collection
+     * @param claim the name of the claim, 1 to 255 characters
+     * @param value a value that the claim must have, 1 to 255 characters
+     */
+    default void restrict(String name, String claim, String value) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
+    }
+
+    /** Removes all restrictions of a name. The calling node must have their claims. */
+    default void unrestrict(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
+    }
+
+    /** Returns the values that a name requires of each claim. Any node may ask. */
+    default Map<String, List<String>> restrictions(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
+    }
 }

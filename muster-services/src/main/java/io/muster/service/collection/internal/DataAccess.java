@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the group of all collections
  * @param table this node's replica, for queries
  * @param waiters the waiting calls of this node
+ * @param guard the check of restrictions
  * @param maxBytes the bound of all collections together
  * @param name the name of the collection
  * @param type its kind and the names of its types
@@ -37,6 +38,7 @@ record DataAccess(
         ServiceGroup<DataCommand, DataReply> group,
         DataTable table,
         Waiters waiters,
+        ClaimGuard guard,
         long maxBytes,
         String name,
         String type,
@@ -51,14 +53,14 @@ record DataAccess(
     private static final Duration TTL_MAX = Duration.ofDays(36_525);
 
     DataAccess readOnly() {
-        return new DataAccess(group, table, waiters, maxBytes, name, type, level, false, maxSize);
+        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, level, false, maxSize);
     }
 
     DataAccess bounded(int size) {
         if (size < 1) {
             throw new IllegalArgumentException("a size bound of " + size + " for '" + name + "': use 1 or more");
         }
-        return new DataAccess(group, table, waiters, maxBytes, name, type, level, writable, size);
+        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, level, writable, size);
     }
 
     DataAccess at(Consistency other) {
@@ -66,7 +68,7 @@ record DataAccess(
             throw new IllegalArgumentException(
                     "a collection cannot be read at level " + other + ": use LINEARIZABLE, LEASE or LOCAL");
         }
-        return new DataAccess(group, table, waiters, maxBytes, name, type, other, writable, maxSize);
+        return new DataAccess(group, table, waiters, guard, maxBytes, name, type, other, writable, maxSize);
     }
 
     /** Runs a query on a collection whose entries have no time to live. */
@@ -104,6 +106,7 @@ record DataAccess(
     }
 
     private <T extends @Nullable Object> T checked(Set<Bytes> expired, Function<Set<Bytes>, T> query) {
+        guard.check(name);
         String other = table.otherType(name, type);
         if (other != null && expired.size() < table.keys(name).size()) {
             throw wrongType(other);
@@ -183,7 +186,7 @@ record DataAccess(
 
     DataReply write(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
-        DataReply reply = group.call(withBound(command), options);
+        DataReply reply = guard.write(withBound(command), options);
         if (reply instanceof DataReply.WrongType wrong) {
             throw wrongType(wrong.type());
         }

@@ -17,12 +17,24 @@ sealed interface DataCommand {
     @Added(level = 2)
     record Upgrade() implements DataCommand {}
 
+    /** A command for one collection, which is refused unless it comes with the claims that the name requires. */
+    sealed interface Named extends DataCommand {
+        String name();
+    }
+
+    /** A command with the claims that the calling node has found in its own ticket. */
+    @Added(level = 3)
+    record WithClaims(Named command, List<Restrictions.Claim> claims) implements DataCommand {}
+
+    /** Adds a required claim to a name, or removes all for null. */
+    @Added(level = 3)
+    record Restrict(String name, Restrictions.@Nullable Claim claim) implements Named {}
+
     /** Removes a collection of any type. */
-    record Delete(String name) implements DataCommand {}
+    record Delete(String name) implements Named {}
 
     /** A command that is refused if the collection has another type. */
-    sealed interface Typed extends DataCommand {
-        String name();
+    sealed interface Typed extends Named {
 
         String type();
     }

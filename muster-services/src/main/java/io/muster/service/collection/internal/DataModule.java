@@ -23,8 +23,12 @@ import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the group {@code muster-data} and implements {@link ReplicatedCollections} on it. */
@@ -33,6 +37,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     private final ServiceState<DataCommand, DataReply> handler =
             new ServiceState<>("collections", DataCommand.class, DataReply.class, state);
     private final CollectionTypes types = new CollectionTypes();
+    private final Function<MusterNode, Map<String, List<String>>> ownClaims;
     private volatile @Nullable Running running;
 
     private record Running(
@@ -42,7 +47,18 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
             TimerDriver timers,
             Waiters waiters,
             Runnable unsubscribe,
-            CollectionGauges gauges) {}
+            CollectionGauges gauges,
+            ClaimGuard guard) {}
+
+    /** Creates the module of one node. */
+    public DataModule() {
+        this(node -> node.claims(node.id()));
+    }
+
+    /** For simulated nodes, which have no tickets. */
+    DataModule(Function<MusterNode, Map<String, List<String>>> ownClaims) {
+        this.ownClaims = ownClaims;
+    }
 
     @Override
     public Map<String, CommandHandler> handlers() {
@@ -64,7 +80,8 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 TimerDriver.start(group, new DataCommand.Tick()),
                 waiters,
                 node.host().system().withCallbacks(() -> group.subscribe(waiters::onNotice, waiters::wakeAll)),
-                new CollectionGauges(node.telemetry(), state.table()));
+                new CollectionGauges(node.telemetry(), state.table()),
+                new ClaimGuard(group, state.restrictions(), () -> ownClaims.apply(node)));
     }
 
     private Running running() {
@@ -85,6 +102,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                         running().group(),
                         state.table(),
                         running().waiters(),
+                        running().guard(),
                         running().maxBytes(),
                         Names.check("collection", name),
                         shape.type(),
@@ -166,6 +184,33 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     @Override
     public void delete(String name) {
-        running().group().call(new DataCommand.Delete(Names.check("collection", name)));
+        write(new DataCommand.Delete(Names.check("collection", name)));
+    }
+
+    private void write(DataCommand.Named command) {
+        running().guard().write(command, running().group().options());
+    }
+
+    @Override
+    public void restrict(String name, String claim, String value) {
+        var required = new Restrictions.Claim(Names.check("claim", claim), Names.check("claim's value", value));
+        running().guard().restrict(Names.check("collection", name), required);
+    }
+
+    @Override
+    public void unrestrict(String name) {
+        // Without a restriction, the command would raise the level for nothing.
+        if (!restrictions(name).isEmpty()) {
+            write(new DataCommand.Restrict(name, null));
+        }
+    }
+
+    @Override
+    public Map<String, List<String>> restrictions(String name) {
+        return running().guard().current(Names.check("collection", name)).stream()
+                .collect(Collectors.groupingBy(
+                        Restrictions.Claim::name,
+                        TreeMap::new,
+                        Collectors.mapping(Restrictions.Claim::value, Collectors.toList())));
     }
 }

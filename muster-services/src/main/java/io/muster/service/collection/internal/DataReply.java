@@ -31,4 +31,8 @@ sealed interface DataReply {
     /** The barrier waits for this other number of parties. */
     @Added(level = 3)
     record OtherParties(int parties) implements DataReply {}
+
+    /** The command lacks a claim that the name requires. */
+    @Added(level = 3)
+    record Restricted() implements DataReply {}
 }

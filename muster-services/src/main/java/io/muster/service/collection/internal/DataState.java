@@ -20,12 +20,17 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     private final Tables tables = new Tables();
     private final DataTable table = new DataTable(tables);
+    private final Restrictions restrictions = new Restrictions(tables);
     private final ListRows lists = new ListRows(table);
     private final Counter arrivals = tables.counter("arrivals");
     private final QueueRows queues = new QueueRows(table, arrivals, tables.tokens());
     private final LatchRows latches = new LatchRows(table);
     private final BarrierRows barriers = new BarrierRows(table, arrivals, tables.tokens());
     private final TypeCodec<Long> numbers = ServiceCodecs.of(Long.class);
+
+    Restrictions restrictions() {
+        return restrictions;
+    }
 
     DataTable table() {
         return table;
@@ -56,7 +61,12 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             table.advanceTo(context);
             queues.returnOverdue(context);
         }
-        return execute(command, context);
+        return restrictions.permit(command) ? execute(command, context) : new DataReply.Restricted();
+    }
+
+    @Override
+    public @Nullable DataCommand withoutContext(DataCommand command) {
+        return command instanceof DataCommand.WithClaims claimed ? claimed.command() : null;
     }
 
     private DataReply execute(DataCommand command, ApplyContext context) {
@@ -79,6 +89,8 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Offer offer -> offer(offer, context);
             case DataCommand.Poll poll -> poll(poll.name(), poll.highest(), context);
             case DataCommand.RemoveRange range -> removeRange(range, context);
+            case DataCommand.WithClaims claimed -> execute(claimed.command(), context);
+            case DataCommand.Restrict restrict -> restrictions.apply(restrict);
             case DataCommand.Bounded bounded -> bounded(bounded, context);
             case DataCommand.OfferAll all -> offerAll(all, context);
             case DataCommand.SetValue set -> setValue(set, context);

@@ -4,6 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.service.collection.Change;
 import io.muster.service.internal.Bytes;
@@ -43,6 +44,9 @@ final class Watch<K, V> implements Subscriber {
     /** The version of the last content, which includes all changes up to it. */
     private long covered;
 
+    /** Set once this node has lacked a required claim. The watch then stays silent, because it has missed changes. */
+    private boolean refused;
+
     private record Content(Map<Bytes, Bytes> entries, long version) {}
 
     private Watch(Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
@@ -63,6 +67,7 @@ final class Watch<K, V> implements Subscriber {
             Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
         Watch<K, V> watch = new Watch<>(slots, only, keys, watcher);
         DataAccess access = slots.access();
+        access.guard().check(access.name());
         // Before the first read of the content, so that every later change has a notice.
         access.table().watch(access.name(), 1);
         Runnable unsubscribe = access.group().subscribe(watch);
@@ -81,10 +86,23 @@ final class Watch<K, V> implements Subscriber {
 
     /** The watcher and the classes of its keys and values are user code. */
     private void guarded(Runnable report) {
+        if (refused) {
+            return;
+        }
         try {
+            checkClaims();
             report.run();
         } catch (Throwable e) {
             UserFailures.log(Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);
+        }
+    }
+
+    private void checkClaims() {
+        try {
+            access.guard().check(access.name());
+        } catch (ServiceException e) {
+            refused = true;
+            throw e;
         }
     }
 

@@ -1,0 +1,92 @@
+package io.muster.service.collection.internal;
+
+import io.muster.ServiceException;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.ServiceGroup;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Compares this node's claims with the restrictions of collections. Replicas may disagree about a ticket, so apply
+ * checks only the claims that this class adds to a command.
+ */
+record ClaimGuard(
+        ServiceGroup<DataCommand, DataReply> group,
+        Restrictions restrictions,
+        Supplier<Map<String, List<String>>> ownClaims) {
+    private static final int ATTEMPTS_MAX = Restrictions.CLAIMS_MAX + 2;
+
+    /** Throws if this replica requires a claim that this node lacks. */
+    void check(String name) {
+        require(name, restrictions.of(name));
+    }
+
+    private boolean has(Restrictions.Claim claim) {
+        return ownClaims.get().getOrDefault(claim.name(), List.of()).contains(claim.value());
+    }
+
+    private void require(String name, List<Restrictions.Claim> claims) {
+        for (Restrictions.Claim claim : claims) {
+            if (!has(claim)) {
+                throw new ServiceException(
+                        "MUSTER-0838",
+                        ServiceException.Reason.MISUSE,
+                        "'" + name + "' requires the claim " + claim.name() + "=" + claim.value() + ", and node '"
+                                + group.node().id()
+                                + "' has no valid ticket with it: call another node, or give this one such a ticket");
+            }
+        }
+    }
+
+    List<Restrictions.Claim> current(String name) {
+        return group.read(() -> restrictions.of(name));
+    }
+
+    void restrict(String name, Restrictions.Claim claim) {
+        require(name, List.of(claim));
+        if (write(new DataCommand.Restrict(name, claim), group.options()) instanceof DataReply.Unchanged) {
+            throw new ServiceException(
+                    "MUSTER-0839",
+                    ServiceException.Reason.CONFLICT,
+                    "'" + name + "' cannot be restricted further: at most " + Restrictions.NAMES_MAX
+                            + " names can require " + Restrictions.CLAIMS_MAX + " claims each; call unrestrict first");
+        }
+    }
+
+    /** Writes a command with the required claims, and again if this replica did not know all of them. */
+    DataReply write(DataCommand.Named command, WriteOptions first) {
+        String name = command.name();
+        WriteOptions options = first;
+        List<Restrictions.Claim> claims = restrictions.of(name);
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            if (attempt > 0 || (!claims.isEmpty() && !claims.stream().allMatch(this::has))) {
+                claims = current(name);
+                require(name, claims);
+            }
+            DataReply reply =
+                    group.call(claims.isEmpty() ? command : new DataCommand.WithClaims(command, claims), options);
+            if (!(reply instanceof DataReply.Restricted)) {
+                return reply;
+            }
+            options = withNextKey(options);
+        }
+        throw new ServiceException(
+                "MUSTER-0832",
+                ServiceException.Reason.UNAVAILABLE,
+                "the restrictions of '" + name + "' changed during each attempt, and nothing was written: retry");
+    }
+
+    /** The refusal is stored under the idempotency key. Every repetition gets it too, and derives the same next key. */
+    private static WriteOptions withNextKey(WriteOptions options) {
+        String key = options.idempotencyKey();
+        if (key == null) {
+            return options;
+        }
+        Bytes hash = Bytes.of(key.getBytes(StandardCharsets.UTF_8)).hash();
+        return options.withIdempotencyKey("muster-claims-" + HexFormat.of().formatHex(hash.array()));
+    }
+}

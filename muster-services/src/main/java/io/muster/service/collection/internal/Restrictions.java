@@ -1,0 +1,56 @@
+package io.muster.service.collection.internal;
+
+import io.muster.service.internal.Table;
+import io.muster.service.internal.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The claims that the names of collections require. */
+final class Restrictions {
+    static final int NAMES_MAX = 10_000;
+    static final int CLAIMS_MAX = 16;
+
+    private final Table<String, Rule> rules;
+    private final Map<String, List<Claim>> published = new ConcurrentHashMap<>();
+
+    record Claim(String name, String value) {}
+
+    record Rule(List<Claim> claims) {}
+
+    Restrictions(Tables tables) {
+        rules = tables.table("restrictions", String.class, Rule.class);
+        rules.index(
+                (name, before, after) -> published.compute(name, (key, old) -> after == null ? null : after.claims()));
+    }
+
+    /** Any thread may call this method. */
+    List<Claim> of(String name) {
+        return published.getOrDefault(name, List.of());
+    }
+
+    boolean permit(DataCommand command) {
+        return switch (command) {
+            case DataCommand.Named named -> of(named.name()).isEmpty();
+            case DataCommand.WithClaims with ->
+                with.claims().containsAll(of(with.command().name()));
+            default -> true;
+        };
+    }
+
+    DataReply apply(DataCommand.Restrict restrict) {
+        List<Claim> claims = new ArrayList<>(of(restrict.name()));
+        Claim added = restrict.claim();
+        if (added == null) {
+            rules.remove(restrict.name());
+        } else if (!claims.contains(added)) {
+            if (claims.size() >= CLAIMS_MAX || (claims.isEmpty() && rules.size() >= NAMES_MAX)) {
+                return new DataReply.Unchanged(null);
+            }
+            claims.add(added);
+            rules.put(restrict.name(), new Rule(claims));
+        }
+        return new DataReply.Done();
+    }
+}
