@@ -8,6 +8,7 @@ import io.muster.cdi.Container;
 import io.muster.cdi.ReadOnly;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
+import io.muster.service.collection.IdSequence;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
@@ -58,6 +59,10 @@ class CollectionBindingTest {
         @Inject
         @Named("step")
         ClusterBarrier step;
+
+        @Inject
+        @Named("orders")
+        IdSequence orders;
 
         @Inject
         @ReadOnly("sold")
@@ -138,7 +143,7 @@ class CollectionBindingTest {
     }
 
     @Test
-    void queuesMultimapsLatchesAndBarriersAreInjected() throws Exception {
+    void queuesMultimapsIdsLatchesAndBarriersAreInjected() throws Exception {
         try (Sim sim = Sim.open(1, 1, Worker.class)) {
             Worker worker = sim.bean("n1", Worker.class);
             worker.mail.add(List.of("ada"));
@@ -146,6 +151,8 @@ class CollectionBindingTest {
                     List.of("ada"),
                     worker.mail.take(Duration.ZERO, Duration.ofSeconds(1)).value());
             assertTrue(worker.roles.put("ada", "admin"));
+            long first = worker.orders.next();
+            assertTrue(worker.orders.next() > first);
             assertTrue(worker.loaded.trySetCount(1));
             assertTrue(worker.step.await("n1", 1, Duration.ZERO) > 0);
         }

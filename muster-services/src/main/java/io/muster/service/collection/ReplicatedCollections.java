@@ -44,6 +44,11 @@ public interface ReplicatedCollections {
         throw new UnsupportedOperationException(getClass().getName() + " has no multimaps");
     }
 
+    /** Returns a source of ordered ids. */
+    default IdSequence idSequence(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no id sequences");
+    }
+
     /** Returns a latch. */
     default ClusterLatch latch(String name) {
         throw new UnsupportedOperationException(getClass().getName() + " has no latches");

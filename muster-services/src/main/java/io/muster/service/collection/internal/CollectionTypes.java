@@ -3,6 +3,7 @@ package io.muster.service.collection.internal;
 import io.muster.codec.Codecs;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
+import io.muster.service.collection.IdSequence;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
 import io.muster.service.collection.ReplicatedMap;
@@ -35,6 +36,7 @@ public final class CollectionTypes {
             Map.entry(ReplicatedCounter.class, "counter"),
             Map.entry(ReplicatedPriorityQueue.class, "queue"),
             Map.entry(ReplicatedQueue.class, "fifo"),
+            Map.entry(IdSequence.class, "ids"),
             Map.entry(ClusterLatch.class, "latch"),
             Map.entry(ClusterBarrier.class, "barrier"));
 
@@ -75,6 +77,7 @@ public final class CollectionTypes {
         if (arguments.length == 0) {
             Element<Long> numbers = new Element<>(codecs, Long.class, "value");
             return new Shape(name, access -> switch (name) {
+                case "ids" -> new IdView(access);
                 case "latch" -> new LatchView(access);
                 case "barrier" -> new BarrierView(access);
                 default -> new CounterView(new RefView<>(new Slots<>(access, numbers)));

@@ -152,4 +152,8 @@ sealed interface DataCommand {
     /** Adds a call to a barrier or keeps it there. The reply is the token of its round, or 0 while it waits. */
     @Added(level = 3)
     record Arrive(String name, String type, Bytes call, Bytes party, int parties) implements Typed {}
+
+    /** Draws a block of ids; the reply is the first. */
+    @Added(level = 3)
+    record DrawIds(String name, String type, int count) implements Typed {}
 }

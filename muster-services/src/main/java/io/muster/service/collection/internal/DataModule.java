@@ -5,6 +5,7 @@ import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
+import io.muster.service.collection.IdSequence;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedList;
@@ -180,6 +181,11 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     @Override
     public ClusterBarrier barrier(String name) {
         return (ClusterBarrier) of(name, ClusterBarrier.class);
+    }
+
+    @Override
+    public IdSequence idSequence(String name) {
+        return (IdSequence) of(name, IdSequence.class);
     }
 
     @Override

@@ -24,6 +24,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     private final ListRows lists = new ListRows(table);
     private final Counter arrivals = tables.counter("arrivals");
     private final QueueRows queues = new QueueRows(table, arrivals, tables.tokens());
+    private final IdCounter ids = new IdCounter(tables);
     private final LatchRows latches = new LatchRows(table);
     private final BarrierRows barriers = new BarrierRows(table, arrivals, tables.tokens());
     private final TypeCodec<Long> numbers = ServiceCodecs.of(Long.class);
@@ -105,6 +106,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.SetCount set -> latches.setCount(set, context);
             case DataCommand.CountDown down -> latches.countDown(down, context);
             case DataCommand.Arrive arrive -> barriers.arrive(arrive, context);
+            case DataCommand.DrawIds draw -> new DataReply.Count(ids.draw(draw.count(), context));
         };
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Tables;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -76,5 +78,16 @@ class DataStateTest {
         putIfAbsentAt(LogEntry.recoveredAt(1000));
 
         assertTrue(state.table().version(NAME) > 1L << 50);
+    }
+
+    @Test
+    void blocksOfIdsAreDisjointAndPositiveAtAnyLogTime() {
+        IdCounter ids = new IdCounter(new Tables());
+        long last = 0;
+        for (int years : new int[] {-50, 0, 0, -1, 100, 100, 1000}) {
+            long first = ids.draw(10, LogEntry.at(Duration.ofDays(365L * years).toMillis()));
+            assertTrue(first > last, first + " after " + last);
+            last = first + 9;
+        }
     }
 }

@@ -1,0 +1,29 @@
+package io.muster.service.collection.internal;
+
+import io.muster.ApplyContext;
+import io.muster.service.internal.Counter;
+import io.muster.service.internal.Tables;
+import java.time.Instant;
+
+/** The last id of all sequences. They share it, so that a name takes no space and its deletion forgets nothing. */
+final class IdCounter {
+    private static final long EPOCH = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
+    private static final int BITS_PER_MILLISECOND = 22;
+
+    /** In 2092. Ids then only count, with 2<sup>58</sup> left, so a wrong clock cannot cause an overflow. */
+    private static final long MILLIS_MAX = (1L << 41) - (1L << 36);
+
+    private final Counter last;
+
+    IdCounter(Tables tables) {
+        last = tables.counter("ids");
+    }
+
+    /** Returns the first id of a new block. */
+    long draw(int count, ApplyContext context) {
+        long millis = Math.clamp(context.time().toEpochMilli() - EPOCH, 0, MILLIS_MAX);
+        long first = Math.max(last.value() + 1, millis << BITS_PER_MILLISECOND);
+        last.set(first + count - 1);
+        return first;
+    }
+}
