@@ -180,8 +180,10 @@ public final class ConfigKeys {
             "File with one peer `host:port` per line, reread periodically. Supplies addresses," + " never voters.");
 
     /** {@code muster.discovery.poll-interval}. */
-    public static final Key DISCOVERY_POLL =
-            duration("muster.discovery.poll-interval", Default.of("5s"), "Time between discovery lookups.");
+    public static final Key DISCOVERY_POLL = duration(
+            "muster.discovery.poll-interval",
+            Default.of("5s"),
+            "Time between discovery lookups; at most a second for a file and for multicast.");
 
     /** {@code muster.bootstrap.expect}. */
     public static final Key BOOTSTRAP_EXPECT = number(

@@ -54,6 +54,7 @@ final class MixedRun {
                 new QueueWorkload(tally),
                 new StoredScheduleWorkload(tally),
                 new TopicWorkload(tally),
+                new StreamWorkload(tally),
                 new ChangeStreamWorkload(keys, tally),
                 new LockWorkload(tally),
                 new RateLimiterWorkload(tally),

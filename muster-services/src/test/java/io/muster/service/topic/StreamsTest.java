@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -229,6 +230,27 @@ final class StreamsTest {
         send(producer(SMALL), 10, 20);
         run(1);
         assertEquals(List.of(range(0, 20), range(0, 10)), List.of(any, named));
+        assertEquals(CloseReason.NOT_FOUND, reason(subscription));
+    }
+
+    @Test
+    void aNamedSourceEndsAtAGapWhoseCauseTheSubscriberNeverHeard() throws Exception {
+        AtomicBoolean allowed = new AtomicBoolean(true);
+        List<Integer> got = new ArrayList<>();
+        Subscription subscription = topic("n2").subscribe(FROM_N1, got::add);
+        TopicProducer<Integer> producer = producer(SMALL.withMinConsumers(0).withConsumers(member -> allowed.get()));
+        send(producer, 0, 1);
+        run(1);
+        cluster.sim().pause("n2", Duration.ofMillis(1500));
+        cluster.sim().runFor(Duration.ofMillis(400));
+        allowed.set(false);
+        send(producer, 1, 2);
+        cluster.sim().runFor(Duration.ofMillis(300));
+        allowed.set(true);
+        run(2);
+        send(producer, 2, 3);
+        run(1);
+        assertEquals(List.of(0), got);
         assertEquals(CloseReason.NOT_FOUND, reason(subscription));
     }
 

@@ -27,8 +27,18 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
         }
     }
 
-    /** The first unacknowledged messages of a connected channel, or the reason of a terminated one. */
-    record Part(long subscriber, List<Item> items, @Nullable CloseReason ended) {}
+    /**
+     * The first unacknowledged messages of a connected channel, or the reason of a terminated one.
+     *
+     * @param connection differs each time that a channel connects, so a subscriber notices an end that it has missed
+     * @param interrupted whether the channel was connected before, of which the subscriber may have heard nothing
+     */
+    record Part(
+            long subscriber,
+            long connection,
+            boolean interrupted,
+            List<Item> items,
+            @Nullable CloseReason ended) {}
 
     /** A subscriber, with the last sequence number that it has accepted and the free places in its buffer. */
     record Credit(long subscriber, boolean wanted, long accepted, int free) {}

@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -251,7 +252,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
             CloseReason refusal =
                     link.isSilent(now) ? CloseReason.NOT_FOUND : refusal(channel, allowed.contains(id), now);
             if (refusal == null) {
-                link.connect(channel);
+                link.connect(channel, hub::nextNumber);
                 connected.put(channel, link);
             } else {
                 link.terminate(channel, refusal);
@@ -269,6 +270,9 @@ final class ChannelProducer<T> implements TopicProducer<T> {
         }
         if (closing != null) {
             // A subscriber that lacks messages must not take the end for an orderly one.
+            if (!channel.meter().isConnected()) {
+                return Objects.requireNonNullElse(channel.meter().reason(), CloseReason.NOT_FOUND);
+            }
             return channel.isEmpty() ? closing : now - flushUntil >= 0 ? CloseReason.TOO_SLOW : null;
         }
         return connected.containsKey(channel) || connected.size() < options.maxConsumers()

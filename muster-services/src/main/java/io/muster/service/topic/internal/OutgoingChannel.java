@@ -24,6 +24,8 @@ final class OutgoingChannel {
     private final ProducerOptions options;
     private final ArrayDeque<Buffered> buffer = new ArrayDeque<>();
     private long bytes;
+    private long connection;
+    private boolean interrupted;
     private int credit;
     private boolean wanted;
 
@@ -31,6 +33,12 @@ final class OutgoingChannel {
         this.subscriber = subscriber;
         this.options = options;
         this.meter = new ChannelMeter(node, ChannelStatus.Direction.OUTGOING);
+    }
+
+    void connect(long number) {
+        interrupted |= connection != 0;
+        connection = number;
+        meter.connect();
     }
 
     ChannelMeter meter() {
@@ -76,7 +84,7 @@ final class OutgoingChannel {
             items.add(each.next().item);
             left -= items.getLast().size();
         }
-        return new ChannelExchange.Part(subscriber, items, meter.reason());
+        return new ChannelExchange.Part(subscriber, connection, interrupted, items, meter.reason());
     }
 
     void onCredit(ChannelExchange.Credit granted) {

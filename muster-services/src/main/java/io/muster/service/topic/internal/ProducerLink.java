@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,9 +68,11 @@ final class ProducerLink {
         return channels.isEmpty() || (response == null && !unannounced);
     }
 
-    void connect(OutgoingChannel channel) {
-        unannounced |= !channel.meter().isConnected();
-        channel.meter().connect();
+    void connect(OutgoingChannel channel, LongSupplier numbers) {
+        if (!channel.meter().isConnected()) {
+            unannounced = true;
+            channel.connect(numbers.getAsLong());
+        }
     }
 
     /** Ends a channel. One that is too slow keeps that reason, because its subscriber must learn of the gap. */

@@ -45,6 +45,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         // Unlike a publisher, a producer is heard also while it has no message.
         boolean producer;
         long incarnation;
+        long connection;
         long accepted;
     }
 
@@ -143,12 +144,8 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             Source source = source(request.from());
             source.producer = true;
             source.heardAt = host.nanoTime();
-            if (source.incarnation != request.incarnation()) {
-                if (source.incarnation != 0 && source.meter.isConnected()) {
-                    terminate(request.from(), CloseReason.NOT_FOUND);
-                }
-                source.incarnation = request.incarnation();
-                source.accepted = 0;
+            if (missedAnEnd(source, request, part)) {
+                terminate(request.from(), CloseReason.NOT_FOUND);
             }
             if (reason != null) {
                 terminate(request.from(), reason);
@@ -162,6 +159,22 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         }
         endIfEmpty();
         return credit;
+    }
+
+    /** Follows the producer's connection, and returns whether an earlier one has ended without notice. */
+    private boolean missedAnEnd(Source source, ChannelExchange request, ChannelExchange.@Nullable Part part) {
+        boolean restarted = source.incarnation != request.incarnation();
+        boolean wasConnected = source.connection != 0 && source.meter.isConnected();
+        if (restarted) {
+            source.incarnation = request.incarnation();
+            source.connection = 0;
+            source.accepted = 0;
+        }
+        if (part == null || part.connection() <= source.connection) {
+            return restarted && wasConnected;
+        }
+        source.connection = part.connection();
+        return wasConnected || (part.interrupted() && source.meter.reason() == null);
     }
 
     private void accept(Source source, String messageType, List<ChannelExchange.Item> items) {
