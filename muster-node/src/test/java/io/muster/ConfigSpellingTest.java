@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configuration as people type it is read as its clean form, or reported. */
 class ConfigSpellingTest {
+    private static final Map<String, String> SAMPLES =
+            Map.of("muster.auth.jwt.claims", "a=b", "muster.discovery.multicast", "239.255.77.77");
     private static final String PEERS = "muster.peers";
     private static final String DIRECTORY = "muster.data.dir";
     private static final String THREE = "n1=h1:9993,n2=h2:9993,n3=h3:9993";
@@ -46,6 +48,13 @@ class ConfigSpellingTest {
                     case "muster.tls.certificate", "muster.tls.key", "muster.tls.ca", "muster.tls.password" ->
                         Map.of("muster.tls.certificate", "c", "muster.tls.key", "k", "muster.tls.ca", "a");
                     case "muster.backup.cron" -> Map.of("muster.backup.directory", "b");
+                    case "muster.discovery.srv", "muster.discovery.srv-server" ->
+                        Map.of("muster.discovery.srv", "s", "muster.node.id", "n1");
+                    case "muster.discovery.multicast", "muster.discovery.multicast-interface" ->
+                        Map.of("muster.discovery.multicast", "239.255.77.77", "muster.node.id", "n1");
+                    case String name
+                    when name.startsWith("muster.auth.jwt.") ->
+                        Map.of("muster.auth.jwt.token-file", "t", "muster.auth.jwt.keys-file", "k");
                     default -> Map.<String, String>of();
                 };
         return keys.isEmpty()
@@ -55,6 +64,9 @@ class ConfigSpellingTest {
     }
 
     private static String sample(ConfigKeys.Key key) {
+        if (SAMPLES.containsKey(key.name())) {
+            return SAMPLES.get(key.name());
+        }
         return switch (key.type()) {
             case PEERS -> THREE;
             case ADDRESS -> "h1:1";
