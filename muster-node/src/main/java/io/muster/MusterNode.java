@@ -2,6 +2,9 @@ package io.muster;
 
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
+import io.muster.spi.PeerAuthenticator;
+import io.muster.spi.PeerDiscovery;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.spi.Telemetry;
@@ -9,17 +12,20 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster member running in this process. This class offers everything that the annotations and configuration keys
@@ -72,7 +78,27 @@ public final class MusterNode implements AutoCloseable {
      */
     public static MusterNode start(
             MusterConfig config, Map<String, CommandHandler> groups, long schema, Storage storage) {
-        return start(config, groups, Map.of(), schema, storage);
+        return start(config, groups, schema, storage, PeerExtensions.NONE);
+    }
+
+    /**
+     * Starts a node from an existing configuration, with the application's authenticators and discovery.
+     *
+     * @param config the validated configuration; a discovery needs {@code muster.discovery.custom=true} in it
+     * @param groups the handler of each group, by name; empty for leader election only
+     * @param schema fingerprint of all commands that this build can apply, 0 if there is none
+     * @param storage the storage of the node
+     * @param peers the authenticators and the discovery
+     * @return the running node
+     * @throws MusterException if the node cannot start
+     */
+    public static MusterNode start(
+            MusterConfig config,
+            Map<String, CommandHandler> groups,
+            long schema,
+            Storage storage,
+            PeerExtensions peers) {
+        return start(config, groups, Map.of(), schema, storage, peers);
     }
 
     private static MusterNode start(
@@ -80,14 +106,15 @@ public final class MusterNode implements AutoCloseable {
             Map<String, CommandHandler> groups,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            Storage storage) {
+            Storage storage,
+            PeerExtensions peers) {
         Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
         if (all.isEmpty()) {
             all.put(DEFAULT_GROUP, CommandHandler.NONE);
         }
         all.forEach(MusterNode::warnIfUnsavable);
         return new MusterNode(
-                NodeFactory.installed().start(config, Collections.unmodifiableMap(all), kinds, schema, storage),
+                NodeFactory.installed().start(config, Collections.unmodifiableMap(all), kinds, schema, storage, peers),
                 config);
     }
 
@@ -313,6 +340,8 @@ public final class MusterNode implements AutoCloseable {
         private final Map<String, Object> groups = new LinkedHashMap<>();
         private final Map<String, Supplier<? extends StateMachine<?, ?>>> kinds = new TreeMap<>();
         private Function<MusterConfig, Map<String, CommandHandler>> serviceGroups = config -> Map.of();
+        private final List<PeerAuthenticator> authenticators = new ArrayList<>();
+        private @Nullable PeerDiscovery discovery;
         private long schema;
         private Storage storage = Storage.STANDARD;
 
@@ -512,6 +541,28 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
+         * Adds an authenticator that every peer must pass. The node needs a secret or a certificate too.
+         *
+         * @param authenticator called after the check of {@code muster.auth.jwt.*} and those added before it
+         * @return this builder
+         */
+        public Builder authenticator(PeerAuthenticator authenticator) {
+            authenticators.add(Objects.requireNonNull(authenticator, "authenticator"));
+            return this;
+        }
+
+        /**
+         * Sets the source of peer addresses. A new cluster also needs {@code muster.bootstrap.expect}.
+         *
+         * @param source the discovery
+         * @return this builder
+         */
+        public Builder discovery(PeerDiscovery source) {
+            discovery = Objects.requireNonNull(source, "source");
+            return property(DiscoveryKeys.CUSTOM.name(), "true");
+        }
+
+        /**
          * Validates the settings and starts the node, without waiting for a leader.
          *
          * @return the running node
@@ -525,7 +576,12 @@ public final class MusterNode implements AutoCloseable {
             NodeFactory.installed().prepare(config);
             Machines machines = Machines.of(groups, kinds);
             return MusterNode.start(
-                    config, machines.with(serviceGroups.apply(config)), machines.kinds(), schema, storage);
+                    config,
+                    machines.with(serviceGroups.apply(config)),
+                    machines.kinds(),
+                    schema,
+                    storage,
+                    new PeerExtensions(authenticators, discovery));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.muster.Conditions;
 import io.muster.Member;
 import io.muster.spi.Telemetry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -90,5 +91,15 @@ public interface Cluster {
         return status.members().stream()
                 .filter(member -> member.id().equals(status.leaderId()))
                 .findFirst();
+    }
+
+    /**
+     * {@return the verified claims of a node's ticket, empty without a valid one; see {@link
+     * io.muster.MusterNode#claims}}
+     *
+     * @param nodeId the id of a connected peer or of this node
+     */
+    default Map<String, List<String>> claims(String nodeId) {
+        return Map.of();
     }
 }

@@ -9,6 +9,7 @@ import io.muster.cdi.Leadership;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,11 @@ final class ClusterView {
         @Override
         public SortedMap<String, Long> metrics() {
             return node.get().metrics();
+        }
+
+        @Override
+        public Map<String, List<String>> claims(String nodeId) {
+            return node.get().claims(nodeId);
         }
 
         @Override

@@ -120,8 +120,12 @@ public final class MusterLifecycle {
             machines.put(group, machine);
             handlers.put(group, machine);
         });
-        MusterNode node =
-                MusterNode.start(deployment.config(), services.after(handlers), 0, StorageLookup.find(container));
+        MusterNode node = MusterNode.start(
+                deployment.config(),
+                services.after(handlers),
+                0,
+                StorageLookup.find(container),
+                PeerBeans.find(container));
         running = new Running(
                 node,
                 new CallRouter(this, node, plain, machines, deployment.config().calls()));

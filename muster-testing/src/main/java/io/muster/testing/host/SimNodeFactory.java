@@ -7,6 +7,7 @@ import io.muster.StateMachine;
 import io.muster.node.RuntimeFactory;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.io.InputStream;
@@ -63,10 +64,21 @@ public final class SimNodeFactory implements NodeFactory {
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
             Storage storage) {
+        return start(config, groups, kinds, schema, storage, PeerExtensions.NONE);
+    }
+
+    @Override
+    public RunningNode start(
+            MusterConfig config,
+            Map<String, CommandHandler> groups,
+            Map<String, Supplier<CommandHandler>> kinds,
+            long schema,
+            Storage storage,
+            PeerExtensions peers) {
         Starter machine = MACHINE.get();
         // a simulated disk stands in for whatever the application brings: it alone can lose and tear writes by seed
         return machine == null
-                ? production.start(config, groups, kinds, schema, storage)
+                ? production.start(config, groups, kinds, schema, storage, peers)
                 : machine.start(config, groups, schema);
     }
 
