@@ -1,5 +1,6 @@
 package io.muster.cli;
 
+import io.muster.Administration;
 import io.muster.Backup;
 import io.muster.service.internal.json.Json;
 import io.muster.service.lock.LockStatus;
@@ -95,6 +96,60 @@ class ClusterVerbs extends OfflineVerbs {
         output.change("the snapshot is durable", () -> client().snapshot(group));
     }
 
+    @Command(name = "compact", description = "Takes snapshots on a node, and removes their entries from its log.")
+    void compact(
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default all.") @Nullable String group) {
+        Map<String, Long> first =
+                output.during("compacting", () -> client().nodeOperations().compact(group));
+        output.either(
+                first, () -> first.forEach((name, index) -> output.line("the log of " + name + " begins at " + index)));
+    }
+
+    @Command(name = "entries", description = "Prints entries of a running node's log, each as a line of JSON.")
+    void entries(
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
+                    String group,
+            @Option(names = "--from", paramLabel = "INDEX", description = "By default the last entries.") long from,
+            @Option(names = "--limit", paramLabel = "COUNT", defaultValue = "100", description = "1 to 1000.")
+                    int limit) {
+        Administration.LogPage page = client().nodeOperations().log(group, from, limit);
+        output.note("first index " + page.firstIndex() + ", last " + page.lastIndex() + ", committed "
+                + page.commitIndex());
+        for (Administration.LogEntry entry : page.entries()) {
+            Map<String, @Nullable Object> line = Json.fields(entry);
+            line.remove("json");
+            line.put("content", Json.parseExactly(entry.json()));
+            output.result(line, Json.write(line));
+        }
+    }
+
+    @Command(name = "state", description = "Prints an excerpt of a group's state on a running node, as JSON.")
+    void state(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "PREFIX",
+                            defaultValue = "",
+                            description = "Only these fields, such as Stock.items.")
+                    String prefix,
+            @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
+                    String group,
+            @Option(
+                            names = "--limit",
+                            paramLabel = "COUNT",
+                            defaultValue = "100",
+                            description = "Elements of each collection, 1 to 1000.")
+                    int limit) {
+        Administration.StateExcerpt excerpt = client().nodeOperations().state(group, prefix, limit);
+        output.note("applied index " + excerpt.appliedIndex());
+        output.json(excerpt.json());
+    }
+
+    @Command(name = "metrics", description = "Shows a node's metrics.")
+    void metrics() {
+        Map<String, Long> metrics = client().nodeOperations().metrics();
+        output.either(metrics, () -> metrics.forEach((name, value) -> output.line(name + " " + value)));
+    }
+
     @Command(name = "events", description = "Shows a node's recent events.")
     void events(
             @Option(
@@ -102,15 +157,23 @@ class ClusterVerbs extends OfflineVerbs {
                             description = "Keeps printing new events.")
                     boolean follow,
             @Option(names = "--after", paramLabel = "ID", defaultValue = "", description = "Starts after this event.")
-                    String after)
+                    String after,
+            @Option(
+                            names = "--type",
+                            paramLabel = "TYPE",
+                            split = ",",
+                            description = "Only these types, such as DiskLow or Custom:NAME.")
+                    @Nullable
+                    List<String> given)
             throws InterruptedException {
+        List<String> types = given == null ? List.of() : given;
         if (follow) {
-            client().follow(after, event -> {
+            client().follow(after, types, event -> {
                 print(event);
                 return true;
             });
         } else {
-            client().events(after).forEach(this::print);
+            client().events(after, types).forEach(this::print);
         }
     }
 
@@ -137,14 +200,16 @@ class ClusterVerbs extends OfflineVerbs {
     @Command(name = "backup", description = "Downloads a backup and checks it.")
     void backup(
             @Parameters(paramLabel = "FILE") Path file,
-            @Option(names = "--force", description = "Replaces an existing file.") boolean force)
+            @Option(names = "--force", description = "Replaces an existing file.") boolean force,
+            @Option(names = "--description", paramLabel = "TEXT", description = "A line for the manifest.") @Nullable
+                    String description)
             throws IOException {
         if (Files.isDirectory(file) || (Files.exists(file) && !force)) {
             throw new IllegalArgumentException(file + " exists: name a new file, or pass --force to replace a file");
         }
         ManagementClient nodes = client();
         output.note("taking snapshots");
-        Backup backup = nodes.backup(file, output.progress("downloading"));
+        Backup backup = nodes.backup(file, description, output.progress("downloading"));
         output.result(backup, "wrote " + file + ": " + backup);
     }
 

@@ -51,13 +51,32 @@ class OfflineVerbs extends CommonOptions {
         }
     }
 
+    /** The option that proves that an encrypted backup can be decrypted. */
+    static final class Keys {
+        @Option(names = "--key-file", paramLabel = "FILE", description = "Checks that a key here decrypts the backup.")
+        @Nullable
+        Path file;
+
+        Backup verify(InputStream in) {
+            return file == null ? Backup.verify(in) : Backup.verify(in, file);
+        }
+    }
+
+    private void noteEncryption(Backup backup, Keys keys) {
+        if (backup.encrypted()) {
+            output.note("a node restores this backup only with its key in muster.backup.key-file"
+                    + (keys.file == null ? "; pass --key-file to check that you have the key" : ""));
+        }
+    }
+
     @Command(
             name = "verify",
             description = "Offline: checks a data directory or a backup file; exits with 5 if it is damaged.")
-    int verify(@Mixin Data data) throws IOException {
+    int verify(@Mixin Data data, @Mixin Keys keys) throws IOException {
         if (Files.isRegularFile(data.path)) {
             try (InputStream in = Files.newInputStream(data.path)) {
-                Backup backup = output.during("verifying", () -> Backup.verify(in));
+                Backup backup = output.during("verifying", () -> keys.verify(in));
+                noteEncryption(backup, keys);
                 output.result(backup, "intact " + backup);
                 return 0;
             }
@@ -98,15 +117,24 @@ class OfflineVerbs extends CommonOptions {
     @Command(
             name = "restore",
             description = "Offline: places a backup in the empty data directory of a node of a new cluster.")
-    void restore(@Parameters(paramLabel = "FILE") Path file, @Parameters(paramLabel = "DIRECTORY") Path directory)
+    void restore(
+            @Parameters(paramLabel = "FILE") Path file,
+            @Parameters(paramLabel = "DIRECTORY") Path directory,
+            @Mixin Keys keys)
             throws IOException {
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException(
                     file + " is a directory: give the backup file first, then the data directory");
         }
+        if (keys.file != null) {
+            try (InputStream in = Files.newInputStream(file)) {
+                output.during("verifying", () -> keys.verify(in));
+            }
+        }
         try (InputStream in = Files.newInputStream(file)) {
             Backup backup =
                     output.during("restoring", () -> DataDirectory.at(directory).restore(in));
+            noteEncryption(backup, keys);
             output.result(
                     backup, "restored " + backup + ". Restore it on the other nodes too, then start them in any order");
         }

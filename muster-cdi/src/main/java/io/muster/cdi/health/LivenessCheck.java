@@ -1,9 +1,9 @@
 package io.muster.cdi.health;
 
-import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
+import io.muster.service.management.internal.Probes;
 import io.muster.service.management.internal.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -11,7 +11,6 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Liveness;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The liveness check: down if the loop, the log writer or the applier is stuck or has failed. A lost quorum, lag or a
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 @Liveness
 @ApplicationScoped
 public class LivenessCheck implements HealthCheck {
-    private static final String DISK_FULL = "MUSTER-0201";
 
     private final Cluster cluster;
     private final MusterConfig config;
@@ -44,7 +42,7 @@ public class LivenessCheck implements HealthCheck {
         try {
             String reason = null;
             for (String group : cluster.groups()) {
-                String found = reason(cluster.glance(group));
+                String found = Probes.notLive(cluster.glance(group), config);
                 reason = reason == null ? found : reason;
             }
             StatusData.add(response, cluster.glance());
@@ -56,24 +54,5 @@ public class LivenessCheck implements HealthCheck {
             // Before the start and after the stop nothing runs that could be stuck.
             return response.withData("phase", e.phase().name()).up().build();
         }
-    }
-
-    private @Nullable String reason(ClusterStatus status) {
-        if (status.failure() != null) {
-            // with a full disk the threads have ended on purpose, and a restart fails until there is space
-            return StatusData.code(status.failure()).equals(DISK_FULL) ? null : status.failure();
-        }
-        long limit = config.health().stuckAfter().toMillis();
-        if (status.loopAgeMillis() > limit) {
-            return stuck("loop", status.loopAgeMillis());
-        }
-        if (status.logAgeMillis() > limit) {
-            return stuck("log", status.logAgeMillis());
-        }
-        return status.applierAgeMillis() > limit ? stuck("applier", status.applierAgeMillis()) : null;
-    }
-
-    private static String stuck(String thread, long age) {
-        return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
     }
 }

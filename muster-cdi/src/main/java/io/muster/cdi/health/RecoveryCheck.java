@@ -1,8 +1,8 @@
 package io.muster.cdi.health;
 
-import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
+import io.muster.service.management.internal.Probes;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -33,21 +33,14 @@ public class RecoveryCheck implements HealthCheck {
         try {
             boolean recovered = true;
             for (String group : cluster.groups()) {
-                recovered &= recovered(cluster.glance(group).phase());
+                recovered &= Probes.recovered(cluster.glance(group).phase());
             }
             StatusData.add(response, cluster.glance());
             return response.status(recovered).build();
         } catch (NotReadyException e) {
             return response.withData("phase", e.phase().name())
-                    .status(recovered(e.phase()))
+                    .status(Probes.recovered(e.phase()))
                     .build();
         }
-    }
-
-    private static boolean recovered(ClusterStatus.Phase phase) {
-        return switch (phase) {
-            case STARTING, RECOVERING, HALTED -> false;
-            case RUNNING, STOPPING, STOPPED -> true;
-        };
     }
 }

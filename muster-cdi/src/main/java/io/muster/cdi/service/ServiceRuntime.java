@@ -7,7 +7,11 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.management.Setting;
 import io.muster.service.management.internal.ManagementApi;
+import io.muster.spi.BackupTarget;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Instance;
+import jakarta.inject.Inject;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -24,11 +28,15 @@ public class ServiceRuntime {
     private volatile @Nullable Services services;
     private volatile @Nullable ManagementApi management;
 
-    /** Called by the container. */
+    /** Injected, so that a container that removes unused beans keeps them. */
+@Inject @Any @Nullable Instance<BackupTarget> backupTargets;
+
+/** Called by the container. */
     public ServiceRuntime() {}
 
     void set(Services running) {
-        Config config = ConfigProvider.getConfig();
+        Objects.requireNonNull(backupTargets).forEach(running::addBackupTarget);
+Config config = ConfigProvider.getConfig();
         management = new ManagementApi(running, key -> setting(config, key));
         services = running;
     }

@@ -9,8 +9,10 @@ import io.muster.MusterConfig;
 import io.muster.log.CrashDevice;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeMetrics;
+import io.muster.node.env.StorageObserver;
 import io.muster.node.fixture.LogLines;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -100,5 +102,20 @@ class DiskSpaceMonitorTest {
         disk.capacity(1000 * MIB);
         markedAt(0).look();
         assertNull(health.warning());
+    }
+
+    @Test
+    void eachLastingChangeIsOneEvent() {
+        List<String> events = new ArrayList<>();
+        metrics.observe(new StorageObserver() {
+            @Override
+            public void diskChanged(boolean low, long freeBytes, long totalBytes) {
+                events.add(low + " " + freeBytes / MIB + "/" + totalBytes / MIB);
+            }
+        });
+        for (int free : new int[] {200, 10, 200, 200, 40, 30, 20, 55, 200, 300, 400}) {
+            look(free);
+        }
+        assertEquals(List.of("true 30/1000", "false 300/1000"), events);
     }
 }

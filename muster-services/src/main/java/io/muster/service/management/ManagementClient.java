@@ -194,10 +194,15 @@ public final class ManagementClient implements AutoCloseable {
      * @throws io.muster.BackupException if the download is damaged or truncated
      */
     public Backup backup(Path file, LongConsumer progress) throws IOException {
+        return backup(file, null, progress);
+    }
+
+    /** Like {@link #backup(Path, LongConsumer)}, with a description for the manifest, or null. */
+    public Backup backup(Path file, @Nullable String description, LongConsumer progress) throws IOException {
         Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
         Path temp = Files.createTempFile(directory, "muster-", ".backup.tmp");
         try {
-            try (InputStream in = endpoints.open("POST", "backup");
+            try (InputStream in = endpoints.open("POST", "backup", "description", description);
                     FileChannel out = FileChannel.open(temp, StandardOpenOption.WRITE)) {
                 OutputStream stream = Channels.newOutputStream(out);
                 byte[] chunk = new byte[64 << 10];
@@ -225,7 +230,17 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Returns the events that a node has kept after an event id, or all of them for the empty string. */
     public List<ManagementEvent> events(String after) {
-        return endpoints.list(ManagementEvent.class, "events/recent", "after", after);
+        return events(after, List.of());
+    }
+
+    /** Like {@link #events(String)}, for some types such as {@code DiskLow} or {@code Custom:NAME}; empty for all. */
+    public List<ManagementEvent> events(String after, List<String> types) {
+        return endpoints.list(ManagementEvent.class, "events/recent", "after", after, "type", joined(types));
+    }
+
+    /** An older release refuses the parameter, so it is left out unless it is needed. */
+    private static @Nullable String joined(List<String> types) {
+        return types.isEmpty() ? null : String.join(",", types);
     }
 
     /**
@@ -233,12 +248,23 @@ public final class ManagementClient implements AutoCloseable {
      * again, if necessary on another node; the listener then receives a {@linkplain ManagementEvent#GAP gap}.
      */
     public void follow(String after, Predicate<ManagementEvent> listener) throws InterruptedException {
+        follow(after, List.of(), listener);
+    }
+
+    /** Like {@link #follow(String, Predicate)}, for some types; empty for all. Gaps are always passed. */
+    public void follow(String after, List<String> types, Predicate<ManagementEvent> listener)
+            throws InterruptedException {
         String last = after;
         while (true) {
-            try (BufferedReader in = new BufferedReader(
-                    new InputStreamReader(endpoints.open("GET", "events", "after", last), StandardCharsets.UTF_8))) {
+            try (BufferedReader in = new BufferedReader(new InputStreamReader(
+                    endpoints.open("GET", "events", "after", last, "type", joined(types)), StandardCharsets.UTF_8))) {
+                String id = last;
                 for (String line = in.readLine(); line != null; line = in.readLine()) {
-                    if (line.startsWith("data: ")) {
+                    if (line.startsWith("id: ")) {
+                        id = line.substring(4);
+                    } else if (line.isEmpty()) {
+                        last = id;
+                    } else if (line.startsWith("data: ")) {
                         ManagementEvent event = Json.as(Json.parse(line.substring(6)), ManagementEvent.class);
                         last = event.id();
                         if (!listener.test(event)) {
@@ -300,6 +326,11 @@ public final class ManagementClient implements AutoCloseable {
     /** {@return the calls that inspect and control queues} */
     public QueueOperations queueOperations() {
         return new QueueOperations(endpoints);
+    }
+
+    /** {@return the calls that show a node's log, state and metrics, and compact its log} */
+    public NodeOperations nodeOperations() {
+        return new NodeOperations(endpoints);
     }
 
     /** {@return the calls that list and enqueue jobs} */

@@ -2,28 +2,90 @@ package io.muster.service.management.internal;
 
 import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.auth.JwtVerifier;
+import io.muster.service.internal.Names;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Identifies callers by bearer token or by the container's roles. */
 final class Access {
+    /** The reads that show the application's data. */
+    private static final Set<String> ADMIN_READS = Set.of("log", "state");
+
+    private static final Set<String> OPERATOR_CHANGES = Set.of(
+            "members/add",
+            "members/promote",
+            "members/demote",
+            "members/remove",
+            "leadership/transfer",
+            "drain",
+            "shards/weight",
+            "placement/drain",
+            "placement/resume",
+            "snapshot",
+            "log/compact");
+
+    private static final String NO_CREDENTIALS =
+            "the request has no valid credentials: send 'Authorization: Bearer' with the value of"
+                    + " muster.management.admin-token or muster.management.monitor-token,"
+                    + " or sign in with the role muster-admin or muster-monitor";
+
+    private final MusterNode node;
+    private final @Nullable TokensFile file;
+    private final @Nullable JwtTokens jwts;
     private final List<byte[]> admins;
     private final List<byte[]> monitors;
 
-    /** A caller without a role has the level {@code NONE}. */
-    record Caller(String name, Level level, boolean byToken) {}
+    /** A caller without a role has the level {@code NONE}. One without valid credentials also has a refusal. */
+    record Caller(
+            String name,
+            Level level,
+            boolean byToken,
+            @Nullable String refusal) {
+        Caller(String name, Level level, boolean byToken) {
+            this(name, level, byToken, null);
+        }
+    }
+
+    /** What a token allows, until when, and on which nodes; an empty list means all. */
+    record Grant(String name, Level level, Instant expiry, List<String> nodes) {}
 
     /** Each level includes the previous ones. */
     enum Level {
         NONE,
         MONITOR,
-        ADMIN
+        OPERATOR,
+        ADMIN;
+
+        static Level of(Predicate<String> inRole) {
+            return Stream.of(ADMIN, OPERATOR, MONITOR)
+                    .filter(level -> inRole.test(level.role()))
+                    .findFirst()
+                    .orElse(NONE);
+        }
+
+        String role() {
+            return "muster-" + name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    Access(MusterConfig config) {
+    Access(MusterNode node) {
+        this.node = node;
+        MusterConfig config = node.config();
+        file = config.text(ConfigKeys.named(TokensFile.KEY))
+                .map(path -> new TokensFile(Path.of(path), node.host()::nanoTime))
+                .orElse(null);
+        jwts = JwtTokens.of(config);
         admins = digests(config, "muster.management.admin-token");
         monitors = digests(config, "muster.management.monitor-token");
     }
@@ -37,7 +99,7 @@ final class Access {
     }
 
     /** Digests have one length, so the time of a comparison tells nothing about a token. */
-    private static byte[] digest(String token) {
+    static byte[] digest(String token) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
@@ -55,9 +117,14 @@ final class Access {
     }
 
     Caller identify(ApiRequest request) {
+        String refusal = NO_CREDENTIALS;
         String header = request.header("Authorization");
         if (header.regionMatches(true, 0, "Bearer ", 0, 7)) {
-            byte[] presented = digest(header.substring(7).strip());
+            String token = header.substring(7).strip();
+            if (file != null && file.revokes(List.of(token))) {
+                return new Caller("anonymous", Level.NONE, true, TokensFile.REVOKED);
+            }
+            byte[] presented = digest(token);
             int admin = find(admins, presented);
             int monitor = find(monitors, presented);
             if (admin > 0) {
@@ -65,27 +132,61 @@ final class Access {
             } else if (monitor > 0) {
                 return new Caller("monitor token " + monitor, Level.MONITOR, true);
             }
+            try {
+                return byGrant(token);
+            } catch (Rejection e) {
+                // The container may have accepted the same token, and must not undo a revocation.
+                if (e.status == 403) {
+                    return new Caller("anonymous", Level.NONE, true, e.getMessage());
+                }
+                refusal = String.valueOf(e.getMessage());
+            }
         }
         if (request.user() == null) {
-            return new Caller("anonymous", Level.NONE, false);
+            return new Caller("anonymous", Level.NONE, false, refusal);
         }
-        Level level = request.inRole().test("muster-admin")
-                ? Level.ADMIN
-                : request.inRole().test("muster-monitor") ? Level.MONITOR : Level.NONE;
-        return new Caller("user " + request.user(), level, false);
+        return new Caller("user " + request.user(), Level.of(request.inRole()), false);
+    }
+
+    /** Throws a rejection with 401 for a token that is unknown here, and with 403 for a known one that is barred. */
+    private Caller byGrant(String token) {
+        Instant now = node.host().clock().instant();
+        Grant grant = file == null ? null : file.find(token);
+        if (grant == null && jwts != null && JwtVerifier.isJwt(token)) {
+            grant = jwts.verify(token, now, file);
+        }
+        if (grant == null) {
+            throw new Rejection(401, NO_CREDENTIALS);
+        } else if (!now.isBefore(grant.expiry())) {
+            throw new Rejection(403, "the token expired at " + grant.expiry() + ": get another one");
+        } else if (!grant.nodes().isEmpty() && !grant.nodes().contains(node.id())) {
+            throw new Rejection(
+                    403,
+                    "the token is not valid on this node: call one of "
+                            + Names.shown(grant.nodes().toString(), 200));
+        }
+        return new Caller(grant.name(), grant.level(), true);
+    }
+
+    /** Returns the lowest level that may call a route. */
+    static Level needed(String method, String path) {
+        if (method.equals("GET")) {
+            return ADMIN_READS.contains(path) ? Level.ADMIN : Level.MONITOR;
+        }
+        return OPERATOR_CHANGES.contains(path) ? Level.OPERATOR : Level.ADMIN;
     }
 
     static void check(Caller caller, ApiRequest request) {
         boolean change = !request.method().equals("GET");
-        if (caller.level() == Level.NONE && request.user() == null) {
-            throw new Rejection(
-                    401,
-                    "the request has no valid credentials: send 'Authorization: Bearer' with the value of"
-                            + " muster.management.admin-token or muster.management.monitor-token,"
-                            + " or sign in with the role muster-admin or muster-monitor");
+        if (caller.refusal() != null) {
+            throw new Rejection(401, caller.refusal());
         }
-        if (caller.level() == Level.NONE || (change && caller.level() != Level.ADMIN)) {
-            throw new Rejection(403, caller.name() + " lacks the role " + (change ? "muster-admin" : "muster-monitor"));
+        Level needed = needed(request.method(), request.route());
+        if (caller.level().compareTo(needed) < 0) {
+            throw new Rejection(
+                    403,
+                    caller.name() + " lacks the role " + (needed == Level.OPERATOR ? "muster-admin or " : "")
+                            + needed.role());
         }
         // A browser adds cookies and passwords to any site's form, but a form cannot set a header.
         if (change

@@ -28,4 +28,9 @@ public record ApiRequest(
     String header(String name) {
         return Objects.requireNonNullElse(headers.apply(name), "").strip();
     }
+
+    /** Returns the path as the router and the access rules see it. */
+    String route() {
+        return path.replaceAll("/$", "");
+    }
 }

@@ -49,12 +49,13 @@ final class BackupDownload extends OutputStream {
         this.host = host;
     }
 
-    static ApiResponse start(Services services, Duration timeout, AtomicBoolean busy) {
+    static ApiResponse start(Services services, String description, Duration timeout, AtomicBoolean busy) {
         BackupDownload download = new BackupDownload(services.node().host());
         if (!busy.compareAndSet(false, true)) {
             throw new Rejection(429, "this node is already sending a backup: wait for its end, or ask another node");
         }
-        Thread thread = download.host.system().start("muster-backup", () -> download.run(services, timeout, busy));
+        Thread thread =
+                download.host.system().start("muster-backup", () -> download.run(services, description, timeout, busy));
         try {
             download.await(download.consumed, timeout.plus(STALL));
         } catch (IOException e) {
@@ -68,10 +69,10 @@ final class BackupDownload extends OutputStream {
                 .with("Content-Disposition", "attachment; filename=\"muster.backup\"");
     }
 
-    private void run(Services services, Duration timeout, AtomicBoolean busy) {
+    private void run(Services services, String description, Duration timeout, AtomicBoolean busy) {
         try {
             try {
-                services.backup(this, timeout);
+                services.node().administration().backup(this, description, timeout);
             } finally {
                 busy.set(false);
             }

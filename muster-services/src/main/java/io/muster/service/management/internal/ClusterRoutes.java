@@ -16,10 +16,13 @@ import io.muster.service.sharding.Sharding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The routes for members, leaders, shards, snapshots and backups. */
@@ -127,19 +130,28 @@ final class ClusterRoutes {
                         "Sets this node's shard weight until it restarts.",
                         this::setWeight),
                 Route.change(
-                        "snapshot", "group", "Takes a snapshot of one group, or of all, on this node.", this::snapshot),
+                        "snapshot",
+                        "group",
+                        "Takes a snapshot of one group, or of all, on this node.",
+                        in -> eachGroup(in, node.administration()::snapshot)),
+                Route.post(
+                        "log/compact",
+                        "group node",
+                        "Takes snapshots and removes their entries from this node's log; returns each first index.",
+                        Map.class,
+                        this::compact),
                 new Route(
                         "POST",
                         "backup",
                         "Streams a backup of all groups.",
-                        Route.names(""),
+                        Route.names("description"),
                         byte[].class,
                         false,
-                        in -> BackupDownload.start(services, in.timeout(), backingUp)));
+                        in -> BackupDownload.start(services, in.text("description"), in.timeout(), backingUp)));
     }
 
     private NodeInfo info(Arguments in) {
-        List<ClusterStatus> groups = groups();
+        List<ClusterStatus> groups = groups(node);
         Optional<String> reason = groups.stream()
                 .filter(group -> !group.ready())
                 .findFirst()
@@ -160,7 +172,7 @@ final class ClusterRoutes {
                 groups);
     }
 
-    private List<ClusterStatus> groups() {
+    static List<ClusterStatus> groups(MusterNode node) {
         List<ClusterStatus> groups = new ArrayList<>();
         for (String name : node.groups()) {
             try {
@@ -173,6 +185,10 @@ final class ClusterRoutes {
     }
 
     private String group(Arguments in) {
+        return group(node, in);
+    }
+
+    static String group(MusterNode node, Arguments in) {
         List<String> groups = node.groups();
         String name = in.text("group");
         if (name.isEmpty()) {
@@ -198,13 +214,23 @@ final class ClusterRoutes {
         }
     }
 
-    private void snapshot(Arguments in) {
+    private Map<String, Long> compact(Arguments in) {
+        checkTarget(in);
+        Map<String, Long> firstIndexes = new LinkedHashMap<>();
+        eachGroup(
+                in,
+                (group, timeout) ->
+                        firstIndexes.put(group, node.administration().compact(group, timeout)));
+        return firstIndexes;
+    }
+
+    private void eachGroup(Arguments in, BiConsumer<String, Duration> action) {
         long deadline = node.host().nanoTime() + in.timeout().toNanos();
         List<String> held = node.groups().stream()
                 .filter(name -> node.group(name).isLocal())
                 .toList();
         for (String group : in.text("group").isEmpty() ? held : List.of(group(in))) {
-            node.administration().snapshot(group, left(deadline));
+            action.accept(group, left(deadline));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.Host;
+import io.muster.service.internal.EventFilter;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.json.Json;
 import io.muster.service.management.ManagementEvent;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the latest events of a node, and streams them as server-sent events. Thread-safe. */
@@ -81,7 +83,13 @@ final class EventLog {
         return changed;
     }
 
-    ApiResponse stream(String id) {
+    /** A gap passes every filter, because the lost events may have passed it. */
+    static Predicate<ManagementEvent> filter(String types) {
+        EventFilter filter = new EventFilter(types, ManagementEvent.CHANGE, ManagementEvent.GAP);
+        return event -> event.type().equals(ManagementEvent.GAP) || filter.accepts(event.type(), event.fields());
+    }
+
+    ApiResponse stream(String id, Predicate<ManagementEvent> filter) {
         after(id);
         if (streams.get() >= STREAMS_MAX) {
             throw new Rejection(
@@ -90,7 +98,7 @@ final class EventLog {
         return ApiResponse.of(200, "text/event-stream", out -> {
                     try {
                         if (streams.incrementAndGet() <= STREAMS_MAX) {
-                            write(id, out);
+                            write(id, filter, out);
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -101,7 +109,8 @@ final class EventLog {
                 .with("X-Accel-Buffering", "no");
     }
 
-    private void write(String id, OutputStream out) throws IOException, InterruptedException {
+    private void write(String id, Predicate<ManagementEvent> filter, OutputStream out)
+            throws IOException, InterruptedException {
         // Jersey ignores a flush until its first buffer of 8 KiB is full.
         StringBuilder text = new StringBuilder(":" + " ".repeat(8192) + "\nretry: 1000\n\n");
         String last = id;
@@ -110,10 +119,10 @@ final class EventLog {
             CompletableFuture<Boolean> next = changed();
             for (ManagementEvent event : after(last)) {
                 last = event.id();
+                // An id without data advances the reader, who would otherwise be told of a gap when it reconnects.
                 text.append("id: ")
                         .append(last)
-                        .append("\ndata: ")
-                        .append(Json.write(event))
+                        .append(filter.test(event) ? "\ndata: " + Json.write(event) : "")
                         .append("\n\n");
             }
             out.write(text.toString().getBytes(StandardCharsets.UTF_8));

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the requests below {@code /muster}: it authorizes, limits, routes and audits them. Thread-safe. */
 public final class ManagementApi {
@@ -51,6 +52,8 @@ public final class ManagementApi {
     private final long perMinute;
     private final RateLimit changes;
     private final RateLimit refusals;
+    private final @Nullable RateLimit reads;
+    private final AutoCloseable listener;
     private final AtomicLong unlogged = new AtomicLong();
 
     /**
@@ -60,9 +63,18 @@ public final class ManagementApi {
      * @param configured returns the value and source of a key that is set; called only here
      */
     public ManagementApi(Services services, Function<String, Optional<Setting>> configured) {
+        this(services, settings(services.node().config(), configured));
+    }
+
+    /** Like the other constructor, for a node whose configuration has no known sources. */
+    public ManagementApi(Services services) {
+        this(services, BuilderSettings.of(services.node().config()));
+    }
+
+    private ManagementApi(Services services, List<Setting> settings) {
         node = services.node();
         Instant started = node.host().clock().instant();
-        access = new Access(node.config());
+        access = new Access(node);
         EventLog log = new EventLog(node.host(), started);
         events = log;
         perMinute = node.config()
@@ -70,10 +82,15 @@ public final class ManagementApi {
                 .orElseThrow();
         changes = new RateLimit(node.host()::nanoTime, perMinute);
         refusals = new RateLimit(node.host()::nanoTime, 60);
-        node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
-        List<Setting> settings = settings(node.config(), configured);
+        long readsPerMinute = node.config()
+                .number(ConfigKeys.named("muster.management.reads-per-minute"))
+                .orElseThrow();
+        reads = readsPerMinute == 0 ? null : new RateLimit(node.host()::nanoTime, readsPerMinute);
+        listener = node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
+
         List<Route> all = new ArrayList<>(new ClusterRoutes(services, started).routes());
         all.addAll(new ServiceRoutes(services).routes());
+        all.addAll(new InspectionRoutes(services).routes());
         all.add(Route.list(
                 "config",
                 "",
@@ -82,18 +99,20 @@ public final class ManagementApi {
                 in -> settings));
         all.add(Route.list(
                 "events/recent",
-                "after",
+                "after type",
                 "Lists this node's last 1,024 events.",
                 ManagementEvent.class,
-                in -> log.after(in.text("after"))));
+                in -> log.after(in.text("after")).stream()
+                        .filter(EventLog.filter(in.text("type")))
+                        .toList()));
         all.add(Route.get(
                 "events",
-                "after",
+                "after type",
                 "Streams this node's events for a minute; honors Last-Event-ID.",
                 String.class,
                 in -> {
                     String resumed = in.request.header("Last-Event-ID");
-                    return log.stream(resumed.isEmpty() ? in.text("after") : resumed);
+                    return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")));
                 }));
         all.add(Route.get("openapi.json", "", "Returns this description.", Map.class, in -> OpenApi.describe(all)));
         all.forEach(route -> routes.put(route.path(), route));
@@ -120,6 +139,15 @@ public final class ManagementApi {
         return List.copyOf(settings.values());
     }
 
+    /** Stops recording events. */
+    public void stop() {
+        try {
+            listener.close();
+        } catch (Exception e) {
+            throw new IllegalStateException("the listener for events was not removed", e);
+        }
+    }
+
     /** Answers a request. Failures become responses. */
     public ApiResponse handle(ApiRequest request) {
         boolean change = !request.method().equals("GET");
@@ -127,6 +155,7 @@ public final class ManagementApi {
             return dashboard(request.path());
         }
         Arguments arguments = new Arguments(request, access.identify(request));
+        boolean privileged = Access.needed(request.method(), request.route()) != Access.Level.MONITOR;
         boolean admitted = false;
         String result = "done";
         ApiResponse response;
@@ -137,6 +166,9 @@ public final class ManagementApi {
                         429,
                         "more than " + perMinute
                                 + " changes a minute: wait, or raise muster.management.changes-per-minute");
+            }
+            if (!change && reads != null && !reads.tryAcquire()) {
+                throw new Rejection(429, "too many reads: wait, or raise muster.management.reads-per-minute");
             }
             admitted = true;
             Route route = route(request);
@@ -154,7 +186,7 @@ public final class ManagementApi {
                             : e instanceof IllegalArgumentException ? 400 : 500;
             response = ApiResponse.error(status, failure.code(), failure.outcome(), failure.message());
         }
-        if (change || (!admitted && !request.header("Authorization").isEmpty())) {
+        if (privileged || (!admitted && !request.header("Authorization").isEmpty())) {
             audit(arguments, admitted, response.status(), result);
         }
         return response;
@@ -177,7 +209,7 @@ public final class ManagementApi {
     }
 
     private Route route(ApiRequest request) {
-        Route route = routes.get(request.path().replaceAll("/$", ""));
+        Route route = routes.get(request.route());
         if (route == null) {
             throw new Rejection(
                     404, "there is no route '" + Names.shown(request.path(), 60) + "': see /muster/openapi.json");
@@ -199,7 +231,7 @@ public final class ManagementApi {
         entry.put("arguments", arguments.values);
         entry.put("status", status);
         entry.put("result", result);
-        if (admitted) {
+        if (admitted && !arguments.request.method().equals("GET")) {
             events.add(ManagementEvent.CHANGE, entry);
         }
         long skipped = unlogged.getAndSet(0);

@@ -80,7 +80,9 @@ final class OpenApi {
         return object(
                 "operationId", route.path().replaceAll("\\W", "_"),
                 "summary", route.summary(),
-                "description", "Needs the role muster-" + (route.method().equals("GET") ? "monitor." : "admin."),
+                "description",
+                        "Needs the role "
+                                + Access.needed(route.method(), route.path()).role() + ".",
                 "parameters",
                         route.parameters().stream().map(OpenApi::parameter).toList(),
                 "responses",

@@ -31,13 +31,17 @@ final class PeerViews {
     }
 
     private void serve(String topic, Function<String, Record> answer) {
-        node.requests().serve(topic, body -> {
-            CompletableFuture<byte[]> reply = new CompletableFuture<>();
-            return reply.completeAsync(
-                    () -> Json.write(answer.apply(new String(body, StandardCharsets.UTF_8)))
-                            .getBytes(StandardCharsets.UTF_8),
-                    task -> node.host().system().execute("muster-management", task));
-        });
+        try {
+            node.requests().serve(topic, body -> {
+                CompletableFuture<byte[]> reply = new CompletableFuture<>();
+                return reply.completeAsync(
+                        () -> Json.write(answer.apply(new String(body, StandardCharsets.UTF_8)))
+                                .getBytes(StandardCharsets.UTF_8),
+                        task -> node.host().system().execute("muster-management", task));
+            });
+        } catch (IllegalStateException e) {
+            // An earlier API of this node gives the same answers.
+        }
     }
 
     private static NodeLoad load(MusterNode node) {

@@ -36,7 +36,7 @@ class BackupDownloadTest {
     }
 
     private ApiResponse start() {
-        return BackupDownload.start(cluster.on("n1"), Duration.ofSeconds(10), busy);
+        return BackupDownload.start(cluster.on("n1"), "", Duration.ofSeconds(10), busy);
     }
 
     /** Downloads a backup, and needs some time for each chunk. */

@@ -1,0 +1,77 @@
+package io.muster.service.management.internal;
+
+import io.muster.Administration;
+import io.muster.MusterNode;
+import io.muster.service.Services;
+import io.muster.service.internal.json.Json;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that show this node's log, state, metrics and health. */
+public final class InspectionRoutes {
+    /** An {@link Administration.LogPage} whose content is part of the response's JSON. */
+    public record LogPage(long firstIndex, long lastIndex, long commitIndex, List<LogEntry> entries) {}
+
+    /** An entry of such a page. */
+    public record LogEntry(
+            long index,
+            long term,
+            String kind,
+            int bytes,
+            @Nullable Object content) {}
+
+    /** The same for an {@link Administration.StateExcerpt}. */
+    public record StateExcerpt(long appliedIndex, @Nullable Object state) {}
+
+    private final Services services;
+    private final MusterNode node;
+
+    InspectionRoutes(Services services) {
+        this.services = services;
+        this.node = services.node();
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.get(
+                        "log",
+                        "group from limit",
+                        "Lists entries of this node's log, by default the last ones.",
+                        LogPage.class,
+                        this::log),
+                Route.get(
+                        "state",
+                        "group prefix limit",
+                        "Shows an excerpt of this node's replica.",
+                        StateExcerpt.class,
+                        this::state),
+                Route.get("metrics", "", "Returns this node's metrics by name.", Map.class, in -> node.metrics()),
+                Route.get(
+                        "health",
+                        "",
+                        "Answers 200 if this node is live and ready, and 503 otherwise.",
+                        Map.class,
+                        in -> new Probes(services).health()));
+    }
+
+    private LogPage log(Arguments in) {
+        String from = in.optional("from").orElse("0").strip();
+        if (!from.matches("\\d{1,18}")) {
+            throw in.invalid("from", "a log index");
+        }
+        Administration.LogPage page = node.administration()
+                .log(ClusterRoutes.group(node, in), Long.parseLong(from), in.number("limit", 100), in.timeout());
+        List<LogEntry> entries = page.entries().stream()
+                .map(each -> new LogEntry(
+                        each.index(), each.term(), each.kind(), each.bytes(), Json.parseExactly(each.json())))
+                .toList();
+        return new LogPage(page.firstIndex(), page.lastIndex(), page.commitIndex(), entries);
+    }
+
+    private StateExcerpt state(Arguments in) {
+        Administration.StateExcerpt excerpt = node.administration()
+                .state(ClusterRoutes.group(node, in), in.text("prefix"), in.number("limit", 100), in.timeout());
+        return new StateExcerpt(excerpt.appliedIndex(), Json.parseExactly(excerpt.json()));
+    }
+}

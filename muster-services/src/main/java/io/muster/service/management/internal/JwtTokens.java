@@ -1,0 +1,86 @@
+package io.muster.service.management.internal;
+
+import io.muster.ConfigKeys;
+import io.muster.DeploymentRejectedException;
+import io.muster.MusterConfig;
+import io.muster.auth.JwtException;
+import io.muster.auth.JwtRules;
+import io.muster.auth.JwtVerifier;
+import io.muster.service.internal.Names;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns JSON Web Tokens into grants, as the keys {@code muster.management.jwt.*} describe. */
+record JwtTokens(JwtVerifier verifier, String rolesClaim) {
+    private static final String PREFIX = "muster.management.jwt.";
+
+    /** Returns null if no keys are configured. */
+    static @Nullable JwtTokens of(MusterConfig config) {
+        Optional<String> keys = config.text(key("keys"));
+        List<String> issuers = list(config, "issuer");
+        List<String> audiences = list(config, "audience");
+        if (keys.isEmpty() && issuers.isEmpty() && audiences.isEmpty()) {
+            return null;
+        }
+        // Without an audience, a token for another cluster of the same issuer would be valid here.
+        if (keys.isEmpty() || audiences.isEmpty()) {
+            throw rejected("JSON Web Tokens need " + PREFIX + "keys and " + PREFIX + "audience: set both");
+        }
+        JwtRules rules = new JwtRules(
+                issuers, audiences, config.duration(key("max-lifetime")).orElseThrow(), null, false);
+        try {
+            return new JwtTokens(
+                    new JwtVerifier(PREFIX + "keys", Path.of(keys.get()), rules),
+                    config.text(key("roles-claim")).orElseThrow());
+        } catch (JwtException e) {
+            throw rejected(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ConfigKeys.Key key(String name) {
+        return ConfigKeys.named(PREFIX + name);
+    }
+
+    private static List<String> list(MusterConfig config, String name) {
+        return Stream.of(config.text(key(name)).orElse("").split(",", -1))
+                .map(String::strip)
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    private static DeploymentRejectedException rejected(String text) {
+        return new DeploymentRejectedException(List.of("MUSTER-0777 " + text));
+    }
+
+    /** Throws a {@link Rejection} with 401 if the token is invalid, and with 403 if it is revoked. */
+    Access.Grant verify(String token, Instant now, @Nullable TokensFile revocations) {
+        JwtVerifier.Verified verified;
+        try {
+            verified = verifier.verify(token, now);
+        } catch (JwtException e) {
+            throw new Rejection(401, String.valueOf(e.getMessage()));
+        }
+        if (revocations != null
+                && (revocations.revokes(claim(verified, "jti")) || revocations.revokes(claim(verified, "sub")))) {
+            throw new Rejection(403, TokensFile.REVOKED);
+        }
+        // OAuth has all scopes in one text.
+        List<String> roles = claim(verified, rolesClaim);
+        List<String> granted = rolesClaim.matches("scope|scp")
+                ? List.of(String.join(" ", roles).split(" ", -1))
+                : roles;
+        return new Access.Grant(
+                "jwt " + Names.shown(verified.subject(), 128),
+                Access.Level.of(granted::contains),
+                verified.expiry(),
+                claim(verified, "muster_nodes"));
+    }
+
+    private static List<String> claim(JwtVerifier.Verified verified, String name) {
+        return verified.claims().getOrDefault(name, List.of());
+    }
+}

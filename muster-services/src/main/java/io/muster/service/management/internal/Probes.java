@@ -1,0 +1,159 @@
+package io.muster.service.management.internal;
+
+import io.muster.ClusterStatus;
+import io.muster.GroupException;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.Outcome;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.internal.json.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints that need no credentials, for a node without MicroProfile: health, metrics and status. */
+public final class Probes {
+    private static final String DISK_FULL = "MUSTER-0201";
+
+    private final Services services;
+    private final MusterNode node;
+
+    /** Creates the endpoints of a running node. */
+    public Probes(Services services) {
+        this.services = services;
+        this.node = services.node();
+    }
+
+    /** Returns why a node should be restarted, or null. */
+    public static @Nullable String notLive(ClusterStatus status, MusterConfig config) {
+        if (status.failure() != null) {
+            // With a full disk the threads have ended on purpose, and a restart fails until there is space.
+            return status.failure().startsWith(DISK_FULL) ? null : status.failure();
+        }
+        long limit = config.health().stuckAfter().toMillis();
+        if (status.loopAgeMillis() > limit) {
+            return stuck("loop", status.loopAgeMillis());
+        }
+        if (status.logAgeMillis() > limit) {
+            return stuck("log", status.logAgeMillis());
+        }
+        return status.applierAgeMillis() > limit ? stuck("applier", status.applierAgeMillis()) : null;
+    }
+
+    private static String stuck(String thread, long age) {
+        return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
+    }
+
+    /** Returns whether a node in this phase has replayed its log. */
+    public static boolean recovered(ClusterStatus.Phase phase) {
+        return switch (phase) {
+            case STARTING, RECOVERING, HALTED -> false;
+            case RUNNING, STOPPING, STOPPED -> true;
+        };
+    }
+
+    /** Answers a request for an absolute path. */
+    public ApiResponse answer(String method, String path, String query) {
+        if (!method.equals("GET") && !method.equals("HEAD")) {
+            return refusal(405, "use GET").with("Allow", "GET, HEAD");
+        }
+        return switch (path.replaceAll("/$", "")) {
+            case "/health" -> health();
+            case "/health/live" -> report(List.of(live()));
+            case "/health/ready" -> report(List.of(ready()));
+            case "/health/started" -> report(List.of(started()));
+            case "/metrics" ->
+                ApiResponse.of(
+                        200,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        out -> out.write(PrometheusText.of(node.metrics()).getBytes(StandardCharsets.UTF_8)));
+            case "/muster/status" -> status(query);
+            default -> refusal(404, "there is no such path: use /health, /metrics or /muster/ui");
+        };
+    }
+
+    private static ApiResponse refusal(int status, String text) {
+        return ApiResponse.error(status, "MUSTER-0772", Outcome.DEFINITE, "MUSTER-0772 " + text);
+    }
+
+    ApiResponse health() {
+        return report(List.of(live(), started(), ready()));
+    }
+
+    private Map<String, Object> live() {
+        return check("muster-live", first(status -> notLive(status, node.config())));
+    }
+
+    private Map<String, Object> started() {
+        return check(
+                "muster-recovery",
+                first(status -> recovered(status.phase()) ? null : "the phase is " + status.phase()));
+    }
+
+    private Map<String, Object> ready() {
+        if (services.draining()) {
+            return check("muster", Optional.of("the node is stopping"));
+        }
+        return check(
+                "muster",
+                first(ClusterStatus::reason)
+                        .or(() -> services.runs(Service.WORKFLOWS)
+                                ? services.workflows().unready()
+                                : Optional.empty()));
+    }
+
+    private Optional<String> first(Function<ClusterStatus, @Nullable String> problem) {
+        for (ClusterStatus status : ClusterRoutes.groups(node)) {
+            String found = problem.apply(status);
+            if (found != null) {
+                return Optional.of(found + " (group " + status.group() + ")");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Map<String, Object> check(String name, Optional<String> problem) {
+        return problem.isEmpty()
+                ? Map.of("name", name, "status", "UP")
+                : Map.of(
+                        "name",
+                        name,
+                        "status",
+                        "DOWN",
+                        "data",
+                        Map.of("reason", Redaction.withoutPaths(problem.get())));
+    }
+
+    private static ApiResponse report(List<Map<String, Object>> checks) {
+        boolean up = checks.stream().allMatch(check -> "UP".equals(check.get("status")));
+        return ApiResponse.json(up ? 200 : 503, Map.of("status", up ? "UP" : "DOWN", "checks", checks));
+    }
+
+    private ApiResponse status(String query) {
+        String group = Stream.of(query.split("&", -1))
+                .filter(pair -> pair.startsWith("group="))
+                .map(pair -> pair.substring("group=".length()))
+                .findFirst()
+                .orElseGet(() -> ClusterRoutes.groups(node).getFirst().group());
+        ClusterStatus status;
+        try {
+            status = node.status(group);
+        } catch (IllegalArgumentException | GroupException e) {
+            return refusal(404, "this node has no such group: omit the parameter for the main group");
+        }
+        Map<String, @Nullable Object> fields = Json.fields(status);
+        fields.put("digest", HexFormat.of().toHexDigits(status.digest()));
+        for (String message : List.of("reason", "failure", "warning")) {
+            if (fields.get(message) instanceof String text) {
+                fields.put(message, Redaction.withoutPaths(text));
+            }
+        }
+        return ApiResponse.json(200, fields);
+    }
+}
