@@ -79,6 +79,31 @@ class ClusterVerbs extends OfflineVerbs {
         output.change(node + " has the weight " + weight, () -> client().setWeight(node, weight));
     }
 
+    @Command(name = "labels", description = "Replaces the labels of a node until it restarts.")
+    void labels(
+            @Parameters(paramLabel = "NODE") String node,
+            @Parameters(arity = "0..*", paramLabel = "LABEL", description = "None removes all.") @Nullable
+                    List<String> given) {
+        List<String> labels = given == null ? List.of() : given;
+        output.change(node + " has the labels " + labels, () -> client().setLabels(node, labels));
+    }
+
+    @Command(name = "streams", description = "Lists a node's channels of transient topics.")
+    void streams() {
+        output.table(
+                client().nodeOperations().streams(),
+                "topic",
+                "direction",
+                "node",
+                "subscriber",
+                "state",
+                "reason",
+                "messages",
+                "bytes",
+                "buffered",
+                "age");
+    }
+
     @Command(name = "config", description = "Shows a node's configuration with sources.")
     void config(@Option(names = "--all", description = "Also shows defaults.") boolean all) {
         output.table(

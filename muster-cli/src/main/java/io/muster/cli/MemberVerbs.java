@@ -29,6 +29,7 @@ final class MemberVerbs implements Runnable {
                 "state",
                 "lag",
                 "contact-ms=lastContactMillis",
+                "rtt-us=roundTripMicros",
                 "labels");
     }
 

@@ -62,7 +62,7 @@ class OperationsTest {
     }
 
     @Test
-    void aLaggingMemberCatchesUpFromACompressedSnapshotAfterCompaction() throws InterruptedException {
+    void aLaggingMemberCatchesUpFromACompressedSnapshotAfterCompaction() throws Exception {
         start(Map.of("muster.snapshot.compression", "3"), services -> {});
         String leader = cluster.sim().leader(GROUP);
         String absent = cluster.other(leader);

@@ -29,14 +29,17 @@ public class ServiceRuntime {
     private volatile @Nullable ManagementApi management;
 
     /** Injected, so that a container that removes unused beans keeps them. */
-@Inject @Any @Nullable Instance<BackupTarget> backupTargets;
+    @Inject
+    @Any
+    @Nullable
+    Instance<BackupTarget> backupTargets;
 
-/** Called by the container. */
+    /** Called by the container. */
     public ServiceRuntime() {}
 
     void set(Services running) {
         Objects.requireNonNull(backupTargets).forEach(running::addBackupTarget);
-Config config = ConfigProvider.getConfig();
+        Config config = ConfigProvider.getConfig();
         management = new ManagementApi(running, key -> setting(config, key));
         services = running;
     }

@@ -86,7 +86,7 @@ class BackupFormatTest {
 
     @Test
     void aRecordedBackupOfFormatTwoIsRead() throws IOException {
-        
+
         assertArrayEquals(
                 CARD, read(Files.readAllBytes(Path.of("src/test/resources/backups/format-2.backup")), keys(KEY)));
     }

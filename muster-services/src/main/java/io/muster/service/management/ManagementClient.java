@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -151,6 +152,11 @@ public final class ManagementClient implements AutoCloseable {
     /** Sets the shard weight of a node, which must be at one of the addresses, until it restarts. */
     public void setWeight(String node, int weight) {
         at(node).post("shards/weight", "node", node, "weight", weight);
+    }
+
+    /** Replaces the labels of a node, which must be at one of the addresses, until it restarts. */
+    public void setLabels(String node, Collection<String> labels) {
+        at(node).post("labels", "node", node, "labels", String.join(",", labels));
     }
 
     private Endpoints at(String node) {

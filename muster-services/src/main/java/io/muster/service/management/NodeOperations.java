@@ -2,6 +2,7 @@ package io.muster.service.management;
 
 import io.muster.Administration;
 import io.muster.service.internal.json.Json;
+import io.muster.service.topic.ChannelStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,11 @@ public final class NodeOperations {
         Map<Object, @Nullable Object> fields = new LinkedHashMap<>(object);
         fields.put("json", Json.write(object.get(member)));
         return fields;
+    }
+
+    /** {@return the node's ends of the channels of transient topics} */
+    public List<ChannelStatus> streams() {
+        return endpoints.list(ChannelStatus.class, "streams");
     }
 
     /** {@return the node's metrics, sorted by name} */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between JSON text and records, maps, collections and scalars. */
@@ -115,6 +117,16 @@ public final class Json {
             return null;
         } else if (raw.isRecord()) {
             RecordComponent[] components = raw.getRecordComponents();
+            // An older node lacks the components that were added since, and the record has kept its constructor.
+            int sent = ((Map<?, ?>) value).size();
+            if (sent < components.length
+                    && Stream.of(components)
+                            .limit(sent)
+                            .map(RecordComponent::getName)
+                            .allMatch(((Map<?, ?>) value)::containsKey)
+                    && Stream.of(raw.getConstructors()).anyMatch(each -> each.getParameterCount() == sent)) {
+                components = Arrays.copyOf(components, sent);
+            }
             @Nullable Object[] values = new Object[components.length];
             Class<?>[] types = new Class<?>[components.length];
             for (int i = 0; i < values.length; i++) {

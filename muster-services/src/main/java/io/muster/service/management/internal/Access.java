@@ -29,6 +29,7 @@ final class Access {
             "members/remove",
             "leadership/transfer",
             "drain",
+            "labels",
             "shards/weight",
             "placement/drain",
             "placement/resume",

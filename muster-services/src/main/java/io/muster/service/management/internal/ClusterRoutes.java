@@ -130,6 +130,11 @@ final class ClusterRoutes {
                         "Sets this node's shard weight until it restarts.",
                         this::setWeight),
                 Route.change(
+                        "labels",
+                        "labels node",
+                        "Replaces this node's labels, separated by commas, until it restarts.",
+                        this::setLabels),
+                Route.change(
                         "snapshot",
                         "group",
                         "Takes a snapshot of one group, or of all, on this node.",
@@ -254,6 +259,17 @@ final class ClusterRoutes {
             throw new Rejection(404, "node '" + node.id() + "' runs no shards, so it has no weight");
         }
         services.sharding().setWeight(in.number("weight", 0));
+    }
+
+    private void setLabels(Arguments in) {
+        checkTarget(in);
+        if (!in.values.containsKey("labels")) {
+            throw new Rejection(400, "the parameter 'labels' is missing: give an empty one to remove all labels");
+        }
+        node.administration()
+                .setLabels(Stream.of(in.text("labels").split(",", -1))
+                        .filter(label -> !label.isBlank())
+                        .toList());
     }
 
     private void drain(Arguments in) {

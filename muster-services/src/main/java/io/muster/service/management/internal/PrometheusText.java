@@ -26,6 +26,10 @@ final class PrometheusText {
         StringBuilder text = new StringBuilder();
         families.forEach((family, all) -> {
             String type = isHistogram(family, metrics) ? "histogram" : family.endsWith("_total") ? "counter" : "gauge";
+            MetricsCatalog.Metric known = MetricsCatalog.ALL.get(family);
+            if (known != null) {
+                text.append("# HELP %s %s\n".formatted(family, known.help()));
+            }
             text.append("# TYPE %s %s\n".formatted(family, type));
             all.sort(Comparator.comparingLong(PrometheusText::bound));
             all.forEach(series ->

@@ -12,6 +12,7 @@ import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
 import io.muster.service.schedule.TaskStatus;
+import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
 import io.muster.service.workflow.Workflows;
@@ -90,6 +91,12 @@ record ServiceRoutes(Services services) {
                         "Lists the durable topics with their consumers.",
                         TopicStatus.class,
                         in -> topics().list()),
+                Route.list(
+                        "streams",
+                        "",
+                        "Lists this node's ends of the channels of transient topics.",
+                        ChannelStatus.class,
+                        in -> topics().channels()),
                 Route.change(
                         "topics/seek",
                         "topic! consumer! offset!",
