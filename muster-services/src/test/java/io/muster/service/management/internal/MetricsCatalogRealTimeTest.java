@@ -13,7 +13,6 @@ import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.http.ManagementServer;
 import io.muster.service.job.StoredSchedule;
-import io.muster.service.queue.QueueLimits;
 import io.muster.service.topic.ProducerOptions;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.TopicProducer;
@@ -164,6 +163,7 @@ class MetricsCatalogRealTimeTest {
                                 directory.resolve("peers").toString())
                         .property("muster.bootstrap.expect", "2")
                         .property("muster.shards", "1")
+                        .property("muster.queue.partner.concurrency", "1")
                         .property("muster.placement.enabled", "true")
                         .property("muster.alerts.webhook-url", "http://127.0.0.1:" + port.number())
                         .property("muster.alerts.events", "Custom:never"),
@@ -183,7 +183,7 @@ class MetricsCatalogRealTimeTest {
     private static void use(Services services, Entities<Echo> entities) throws Exception {
         assertEquals("hi", entities.get("a").echo("hi"));
         services.collections().queue("work", String.class);
-        services.queues().setLimits("partner", QueueLimits.NONE);
+
         services.storedSchedules()
                 .put(
                         "often",
