@@ -8,14 +8,23 @@ import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the application's beans from the threads of a service. */
 public final class BeanAccess {
+    private static final int IDLE_MAX = 256;
+
     private final BeanContainer container;
     private final Bean<?> requestControl;
+
+    /** A controller is costly to create and not thread-safe, so each serves one call at a time. */
+    private final Queue<Control> idle = new ArrayBlockingQueue<>(IDLE_MAX);
+
+    private record Control(RequestContextController request, CreationalContext<?> creation) {}
 
     /**
      * Code that uses a bean.
@@ -69,18 +78,25 @@ public final class BeanAccess {
 
     /** Runs code in a request context. */
     public <R extends @Nullable Object> R inRequest(Callable<R> code) throws Exception {
-        CreationalContext<?> creation = container.createCreationalContext(requestControl);
-        RequestContextController request = (RequestContextController)
-                container.getReference(requestControl, RequestContextController.class, creation);
-        boolean activated = request.activate();
+        Control pooled = idle.poll();
+        Control control = pooled != null ? pooled : newControl();
+        boolean activated = control.request().activate();
         try {
             return code.call();
         } finally {
             if (activated) {
-                request.deactivate();
+                control.request().deactivate();
             }
-            creation.release();
+            if (!idle.offer(control)) {
+                control.creation().release();
+            }
         }
+    }
+
+    private Control newControl() {
+        CreationalContext<?> creation = container.createCreationalContext(requestControl);
+        Object request = container.getReference(requestControl, RequestContextController.class, creation);
+        return new Control((RequestContextController) request, creation);
     }
 
     /** Calls an accessible method, and throws what it throws. */

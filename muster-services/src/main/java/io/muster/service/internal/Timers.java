@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replicated timers, at most one for each key. A {@link TimerDriver} submits a tick when the first is due, and the
@@ -23,6 +24,7 @@ public final class Timers<K> {
     private final TreeMap<Due, K> queue =
             new TreeMap<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::order));
     private boolean earlier;
+    private @Nullable K coarse;
 
     /** The notice that the first timer of a group is now earlier than before. */
     public enum Notice {
@@ -48,7 +50,17 @@ public final class Timers<K> {
     public void set(K key, Instant time) {
         Due due = new Due(time.plusNanos(999_999).toEpochMilli(), order.next());
         table.put(key, due);
-        earlier |= queue.firstKey().equals(due);
+        Due before = queue.lowerKey(due);
+        earlier |= before == null || (isFirstCoarse() && before.equals(queue.firstKey()));
+    }
+
+    /** Lets one key's timer wait for the next full second. This only delays the tick, so apply is unchanged. */
+    public void coarsen(K key) {
+        coarse = key;
+    }
+
+    private boolean isFirstCoarse() {
+        return queue.firstEntry().getValue().equals(coarse);
     }
 
     /** Removes the timer of a key, and returns whether there was one. */
@@ -63,6 +75,11 @@ public final class Timers<K> {
 
     /** Returns when the first timer is due. */
     public Optional<Instant> next() {
+        if (!queue.isEmpty() && isFirstCoarse()) {
+            long rounded = Math.ceilDiv(queue.firstKey().time(), 1000) * 1000;
+            Due second = queue.higherKey(queue.firstKey());
+            return Optional.of(Instant.ofEpochMilli(second == null ? rounded : Math.min(rounded, second.time())));
+        }
         return queue.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Instant.ofEpochMilli(queue.firstKey().time()));

@@ -2,6 +2,7 @@ package io.muster.service.workflow;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -115,6 +116,37 @@ public interface Workflows {
     default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
             Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
         throw new UnsupportedOperationException("start with options");
+    }
+
+    /**
+     * Starts many executions with few log entries. The call is not atomic, and is safe to repeat after a failure.
+     *
+     * @param <I> the input type
+     * @param <O> the result type
+     * @param type the workflow's class
+     * @param inputs the input for each key, at most 100,000
+     * @return the outcome for each key, in the order of {@code inputs}
+     * @throws io.muster.OverloadedException if a shard or a queue has no room for its share
+     */
+    default <I extends @Nullable Object, O extends @Nullable Object> Map<String, StartOutcome> startAll(
+            Class<? extends WorkflowCode<I, O>> type, Map<String, ? extends I> inputs) {
+        return this.<I, O>startAll(type, inputs, StartOptions.DEFAULT);
+    }
+
+    /**
+     * Like {@link #startAll(Class, Map)}, with options.
+     *
+     * @param <I> the input type
+     * @param <O> the result type
+     * @param type the workflow's class
+     * @param inputs the input for each key, at most 100,000
+     * @param options the options of each execution
+     * @return the outcome for each key, in the order of {@code inputs}
+     * @throws io.muster.OverloadedException if a shard or a queue has no room for its share
+     */
+    default <I extends @Nullable Object, O extends @Nullable Object> Map<String, StartOutcome> startAll(
+            Class<? extends WorkflowCode<I, O>> type, Map<String, ? extends I> inputs, StartOptions options) {
+        throw new UnsupportedOperationException("startAll");
     }
 
     /**

@@ -7,10 +7,14 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOutcome;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts executions of a known type: now, in bulk, or from a stored form. This class is thread-safe. */
 public final class Starts {
+    private static final int BULK_MAX = 100_000;
+
     private final WorkflowCatalog catalog;
     private final WorkflowEngine engine;
 
@@ -99,6 +105,48 @@ public final class Starts {
         WorkflowThread.forbid("Jobs");
         catalog.contexts().noteDirectCall("enqueue");
         keys.forEach(key -> Names.check("job", key));
+        return startInBulk(type, keys, starts);
+    }
+
+    /** Starts many workflows of one type, after it has checked and encoded them all. */
+    Map<String, StartOutcome> startAll(WorkflowType type, Map<String, ?> inputs, StartOptions options) {
+        if (inputs.size() > BULK_MAX) {
+            throw new IllegalArgumentException(
+                    inputs.size() + " workflows in one call: start at most " + BULK_MAX + " at a time");
+        }
+        catalog.contexts().noteDirectCall("start");
+        List<String> keys = new ArrayList<>();
+        List<StoredStart> starts = new ArrayList<>();
+        inputs.forEach((key, input) -> {
+            keys.add(Names.check("workflow execution", key));
+            starts.add(prepare(type, input, options));
+        });
+        List<WorkflowEngine.Outcome> inBulk = engine.startsWorkflowsInBulk() ? startInBulk(type, keys, starts) : null;
+        Map<String, StartOutcome> outcomes = new LinkedHashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            outcomes.put(
+                    keys.get(i),
+                    inBulk != null
+                            ? StartOutcome.valueOf(inBulk.get(i).name())
+                            : startOne(type, keys.get(i), starts.get(i).input(), options));
+        }
+        return Collections.unmodifiableMap(outcomes);
+    }
+
+    private StartOutcome startOne(WorkflowType type, String key, Bytes input, StartOptions options) {
+        try {
+            return start(type, key, input, launch(options, null)).created()
+                    ? StartOutcome.CREATED
+                    : StartOutcome.EXISTS;
+        } catch (ServiceException e) {
+            if (e.reason() == ServiceException.Reason.CONFLICT || e.reason() == ServiceException.Reason.CLOSED) {
+                return StartOutcome.CONFLICT;
+            }
+            throw e;
+        }
+    }
+
+    private List<WorkflowEngine.Outcome> startInBulk(WorkflowType type, List<String> keys, List<StoredStart> starts) {
         List<WorkflowEngine.Outcome> outcomes = new ArrayList<>(engine.startAll(keys, starts));
         for (int i = 0; i < keys.size(); i++) {
             if (outcomes.get(i) == WorkflowEngine.Outcome.CONFLICT

@@ -10,6 +10,7 @@ import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
@@ -71,6 +72,22 @@ public final class WorkflowClient implements Workflows {
             WorkflowType type, String key, @Nullable Object input, StartOptions options) {
         catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
         return new Handle<>(type, key, starts.start(type, key, input, options));
+    }
+
+    @Override
+    public <I extends @Nullable Object, O extends @Nullable Object> O execute(
+            Class<? extends WorkflowCode<I, O>> type, String key, I input, Duration limit)
+            throws InterruptedException, TimeoutException {
+        Handle<O> run = (Handle<O>) this.<I, O>start(type, key, input);
+        return run.created()
+                ? run.joined(Blocking.during(() -> engine.awaitCreated(run.type(), key, run.runId(), limit)), limit)
+                : run.join(limit);
+    }
+
+    @Override
+    public <I extends @Nullable Object, O extends @Nullable Object> Map<String, StartOutcome> startAll(
+            Class<? extends WorkflowCode<I, O>> type, Map<String, ? extends I> inputs, StartOptions options) {
+        return starts.startAll(catalog.require(type), inputs, options);
     }
 
     /** Returns the handle of a workflow or a job, without checking that the execution exists. */
@@ -390,7 +407,10 @@ public final class WorkflowClient implements Workflows {
 
         @Override
         public O join(Duration limit) throws InterruptedException, TimeoutException {
-            WorkflowEngine.Snapshot found = Blocking.during(() -> engine().await(type(), key(), limit));
+            return joined(Blocking.during(() -> engine().await(type(), key(), limit)), limit);
+        }
+
+        private O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {
             WorkflowInfo info = found.info();
             if (!info.state().closed()) {
                 String cause = info.state() == WorkflowState.PARKED ? info.failure() : info.waitingFor();

@@ -111,6 +111,11 @@ public interface WorkflowEngine {
         throw Refusals.unsupported("a job");
     }
 
+    /** Returns whether {@link #startAll} also takes workflows that are not jobs. */
+    default boolean startsWorkflowsInBulk() {
+        return false;
+    }
+
     /** What one of many starts has done. */
     enum Outcome {
         CREATED,
@@ -127,6 +132,11 @@ public interface WorkflowEngine {
 
     /** Returns an execution when it is closed, or at the limit. */
     Snapshot await(String type, String key, Duration limit) throws InterruptedException;
+
+    /** Like {@link #await}, for a run that the same call of the application has created. */
+    default Snapshot awaitCreated(String type, String key, String runId, Duration limit) throws InterruptedException {
+        return await(type, key, limit);
+    }
 
     /** Returns the recorded steps of an execution. */
     List<HistoryEntry> history(String type, String key);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Formerly;
 import io.muster.ServiceException;
 import io.muster.service.workflow.ActivityFailedException;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowFailedException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -339,5 +341,15 @@ public abstract class WorkflowEngineContractOrdinaryCode extends WorkflowEngineC
         run.cancel();
         reach(run, WorkflowState.CANCELLED);
         assertEquals(List.of("charge", "release", "refund"), effects);
+    }
+
+    @Test
+    void aBulkStartReportsTheOutcomeOfEachKey() throws Exception {
+        start("same", (wf, work) -> wf.key()).join(LIMIT);
+        start("other", (wf, work) -> wf.key()).join(LIMIT);
+        assertEquals(
+                Map.of("new", StartOutcome.CREATED, "same", StartOutcome.EXISTS, "other", StartOutcome.CONFLICT),
+                workflows.startAll(Scripted.class, Map.of("new", "same", "same", "same", "other", "same")));
+        assertEquals("new", workflows.handle(Scripted.class, "new").join(LIMIT));
     }
 }

@@ -5,6 +5,7 @@ import io.muster.Host;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.queue.internal.QueueClient;
@@ -156,6 +157,11 @@ final class JournalEngine implements WorkflowEngine {
         return starter.startAll(keys, starts);
     }
 
+    @Override
+    public boolean startsWorkflowsInBulk() {
+        return true;
+    }
+
     JournalStarter starter() {
         return starter;
     }
@@ -184,6 +190,19 @@ final class JournalEngine implements WorkflowEngine {
         }
         Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, limit);
         return closed.or(() -> find(type, name)).orElseThrow(() -> Refusals.unknown(type, name));
+    }
+
+    /** Every state of the run lies within the application's call, so even a lagging replica answers linearizably. */
+    @Override
+    public Snapshot awaitCreated(String type, String name, String runId, Duration limit) throws InterruptedException {
+        RunKey key = new RunKey(type, name);
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, limit);
+        Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, Waits.min(limit, Driver.IDLE));
+        if (closed.isPresent() && closed.get().info().runId().equals(runId)) {
+            return closed.get();
+        }
+        return await(type, name, Waits.left(host, deadline));
     }
 
     @Override

@@ -229,7 +229,8 @@ final class JournalStarter {
         return new ServiceException(
                 "MUSTER-0918",
                 ServiceException.Reason.UNKNOWN,
-                "only some of the jobs may be enqueued; repeat the call if they have keys. The cause is: " + reason);
+                "only some of the jobs or workflows may exist; repeat the call if they have keys. The cause is: "
+                        + reason);
     }
 
     private Map<ShardId, ArrayDeque<Batch>> batches(List<String> keys, List<StoredStart> starts) {
@@ -263,7 +264,7 @@ final class JournalStarter {
 
     private void checkRoom(Map<ShardId, ArrayDeque<Batch>> batches, List<StoredStart> starts) {
         batches.forEach((shard, ofShard) -> {
-            client.requireLevel2(shard, "a job");
+            client.requireLevel2(shard, starts.getFirst().job() ? "a job" : "startAll");
             sensitive.reportTo(shard);
             engine.makeRoom(
                     shard,

@@ -99,6 +99,7 @@ final class JournalTables {
                 Signal.class,
                 (key, row) -> 400L + row.name().length() + row.value().size());
         timers = tables.timers("timers", Slot.Key.class);
+        timers.coarsen(RETENTION);
         serials = tables.counter("serials");
         executions.index(this::indexExecution);
         slots.index((key, before, after) -> {

@@ -37,6 +37,7 @@ final class JournalWorker implements PartWorker {
     /** For each run, how many of its activities wait for a service. Such a run may be waiting for a queued one. */
     private final Map<Long, Integer> blocked = new HashMap<>();
 
+    private final ResidentRuns residents = new ResidentRuns();
     private volatile int reportedFields;
 
     private record Found(RunKey key, Execution execution) {}
@@ -169,6 +170,11 @@ final class JournalWorker implements PartWorker {
         return leader.accepting();
     }
 
+    /** Returns whether a waiting run may keep its thread beyond that moment. */
+    boolean mayStay(Execution run) {
+        return leader.accepting() && residents.keep(run.serial(), run.length(), run.bytes());
+    }
+
     private @Nullable Found runnable(long serial) {
         return leader.<@Nullable Found>read(state -> {
             RunKey key = state.tables().keyOf(serial);
@@ -236,11 +242,13 @@ final class JournalWorker implements PartWorker {
             }
         } finally {
             writer.releasePermit();
+            residents.release(run.serial());
         }
         return !steps.stalled();
     }
 
     private @Nullable Ending replay(RunKey key, Execution run, LiveSteps steps) throws InterruptedException {
+        engine.telemetry().replayed(run.length());
         Tracer.Span span = engine.telemetry().replay(key, run);
         Runnable deactivate = span.activate();
         Ending ending = null;

@@ -20,9 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +47,9 @@ final class LiveSteps extends ReplaySteps {
     private final Wakeup wakeup;
     private final Map<Integer, Call> open = new HashMap<>();
     private final Set<Integer> unstarted = new TreeSet<>();
-    private final Map<Integer, ActivityRun> running = new TreeMap<>();
+    private final RunningAttempts running = new RunningAttempts();
     /** The steps that the code has given up, until the journal says so. */
     private final Set<Integer> withdrawn = new TreeSet<>();
-
-    /** Why attempts have not run. The run is parked once it depends on one of them. */
-    private final TreeMap<Integer, String> refusals = new TreeMap<>();
 
     /** The values that the code has published, and that the writer does not have yet. */
     private final Map<String, Bytes> published = new HashMap<>();
@@ -71,9 +66,10 @@ final class LiveSteps extends ReplaySteps {
     private long nextSlotNote;
     private long valuesDue;
 
-    private record Call(ActivityType type, Bytes arguments) {}
+    /** The latest look at the journal, until this thread writes or waits. */
+    private @Nullable RunView latest;
 
-    private record View(Execution execution, @Nullable Slot slot, Map<Integer, Slot> due) {}
+    private record Call(ActivityType type, Bytes arguments) {}
 
     LiveSteps(
             JournalWorker worker,
@@ -110,16 +106,17 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    private View look(int slot) {
-        View view = readState(tables -> {
-            Execution run = tables.run(origin.serial());
-            return run == null ? null : new View(run, tables.slot(run.serial(), slot), tables.due(run.serial()));
-        });
+    private RunView look(int slot) {
+        if (latest != null && latest.showsDone(slot) && calls() < length() && running.isEmpty()) {
+            return latest;
+        }
+        RunView view = readState(tables -> RunView.of(tables, origin.serial(), slot));
         if (view == null || view.execution().state().closed()) {
-            running.values().forEach(ActivityRun::abort);
+            running.abort();
             throw suspend();
         }
         execution = view.execution();
+        latest = view;
         return view;
     }
 
@@ -156,7 +153,7 @@ final class LiveSteps extends ReplaySteps {
         unstarted.clear();
         withdrawn.clear();
         awaitAttempts();
-        refusals.clear();
+        running.forgetRefusals();
         write(new JournalCommand.CancelParked(calls));
         look(0);
     }
@@ -180,7 +177,7 @@ final class LiveSteps extends ReplaySteps {
             return;
         }
         for (int slot : slots) {
-            Slot row = running.containsKey(slot) ? null : recorded(slot);
+            Slot row = running.contains(slot) ? null : recorded(slot);
             if (row != null && !row.mayHaveBegun(leader.token())) {
                 withdrawn.remove(slot);
                 if (!row.done() && row.mark() != Slot.Mark.CANCEL_SENT) {
@@ -251,8 +248,9 @@ final class LiveSteps extends ReplaySteps {
             enqueued = true;
             return;
         }
-        Attachments.Checkpoint checkpoint =
-                readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
+        Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
+                ? null
+                : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
         ActivityRun.Step step = new ActivityRun.Step(
                 key,
                 execution,
@@ -277,9 +275,10 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private void write(JournalCommand.Progress step) {
+        latest = null;
         try {
             if (!writer.write(step)) {
-                running.values().forEach(ActivityRun::abort);
+                running.abort();
                 throw suspend();
             }
         } catch (InterruptedException e) {
@@ -301,13 +300,14 @@ final class LiveSteps extends ReplaySteps {
             // The outcome of an activity carries no values, and a series of short ones writes nothing else.
             write(new JournalCommand.Unchanged());
         }
+        awaitLoneAttempt(slot);
         long statusDue = Waits.deadline(host, STATUS_DELAY);
         long lingerEnd = Waits.deadline(host, LINGER);
         while (true) {
             // Before the look: an attempt that has finished here has its entry in the state.
             Duration pause = supervise();
             recordWithdrawals(List.copyOf(withdrawn));
-            View view = look(slot);
+            RunView view = look(slot);
             Slot row = view.slot();
             if (row != null && row.done()) {
                 open.remove(slot);
@@ -315,9 +315,9 @@ final class LiveSteps extends ReplaySteps {
                 ahead |= row.token() == leader.token();
                 return row;
             }
-            String refused = refusals.get(slot);
-            if (refused != null || (!refusals.isEmpty() && running.isEmpty())) {
-                throw park(refused != null ? refused : refusals.firstEntry().getValue());
+            String refused = running.refusalFor(slot);
+            if (refused != null) {
+                throw park(refused);
             }
             enqueued = false;
             startDue(slot, view);
@@ -327,10 +327,10 @@ final class LiveSteps extends ReplaySteps {
             noteWaitForSlot();
             boolean idle = execution.state() == WorkflowState.WAITING;
             Execution.Await wanted = new Execution.Await(slot, mode(slot));
-            if (row == null && !running.containsKey(slot)) {
+            if (row == null && !running.contains(slot)) {
                 // The attempt ended without an entry, because this leader or its node is ending.
                 throw suspend();
-            } else if (!running.containsKey(slot) && (!wanted.equals(execution.await()) || (!busy() && !idle))) {
+            } else if (!running.contains(slot) && (!wanted.equals(execution.await()) || (!busy() && !idle))) {
                 add(new JournalCommand.Wait(slot, mode(slot), busy()));
                 lingerEnd = Waits.deadline(host, LINGER);
             } else if (idle) {
@@ -345,7 +345,19 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    private void startDue(int awaited, View view) {
+    /** Saves a look at the journal, which cannot matter before the only attempt ends or a notice comes. */
+    private void awaitLoneAttempt(int slot) {
+        boolean lone =
+                open.size() == 1 && withdrawn.isEmpty() && execution.stall().isEmpty();
+        if (lone && running.contains(slot) && !writer.statusChanged()) {
+            Duration limit = supervise();
+            if (!running.isEmpty()) {
+                pause(limit);
+            }
+        }
+    }
+
+    private void startDue(int awaited, RunView view) {
         // A resumed compensation is the only step that is pending again after the code had passed it.
         if (calls() < length() && (view.slot() == null || mode(awaited) != Execution.Mode.SHIELDED)) {
             throw park(difference(firstUnreached(), "waits for slot " + awaited));
@@ -353,7 +365,7 @@ final class LiveSteps extends ReplaySteps {
         startUnstarted();
         view.due().forEach((slot, row) -> {
             boolean givenUp = withdrawn.contains(slot) && atLevel2() && !row.mayHaveBegun(leader.token());
-            if (!running.containsKey(slot) && !refusals.containsKey(slot) && !givenUp) {
+            if (!running.contains(slot) && !running.refused(slot) && !givenUp) {
                 start(slot, row);
             }
         });
@@ -365,7 +377,7 @@ final class LiveSteps extends ReplaySteps {
             return;
         }
         nextSlotNote = Waits.deadline(host, Driver.IDLE);
-        boolean waiting = running.values().stream().anyMatch(ActivityRun::waitsForSlot);
+        boolean waiting = running.waitForSlot();
         if (waiting ? execution.stall().isEmpty() : !execution.stall().isEmpty()) {
             String text = monitor().slots().describeWait(leader.node().id());
             if (waiting || execution.stall().equals(text)) {
@@ -375,13 +387,18 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private void linger(Duration left) {
-        if (!left.isPositive() || !worker.mayLinger()) {
+        if (left.isPositive() && worker.mayLinger()) {
+            pause(left);
+        } else if (worker.mayStay(execution)) {
+            writer.releasePermit();
+            pause(LINGER);
+        } else {
             throw suspend();
         }
-        pause(left);
     }
 
     private void pause(Duration limit) {
+        latest = null;
         try {
             wakeup.await(limit);
         } catch (InterruptedException e) {
@@ -392,23 +409,12 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    /** Forgets finished attempts, enforces timeouts, and returns the time until the next of those. */
     private Duration supervise() {
-        Duration next = Driver.IDLE;
         try {
-            for (var each = running.entrySet().iterator(); each.hasNext(); ) {
-                Map.Entry<Integer, ActivityRun> entry = each.next();
-                ActivityRun activity = entry.getValue();
-                next = Waits.min(next, activity.enforceTimeout());
-                if (activity.finished()) {
-                    Optional.ofNullable(activity.refusal()).ifPresent(why -> refusals.put(entry.getKey(), why));
-                    each.remove();
-                }
-            }
+            return running.supervise();
         } catch (InterruptedException e) {
             throw suspend();
         }
-        return next;
     }
 
     private void awaitAttempts() {

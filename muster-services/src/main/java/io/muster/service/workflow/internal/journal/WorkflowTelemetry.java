@@ -10,6 +10,8 @@ import io.muster.spi.Tracer;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,22 @@ import org.jspecify.annotations.Nullable;
 final class WorkflowTelemetry {
     private final Telemetry telemetry;
     private final WorkflowCatalog catalog;
+    private final Map<Series, LongAdder> counters = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> successes = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
+    private final LongAdder replayed;
+
+    private record Series(
+            String metric, String type, @Nullable WorkflowState state) {
+        String name() {
+            return metric + "{type=\"" + type + (state == null ? "" : "\",state=\"" + label(state)) + "\"}";
+        }
+    }
 
     WorkflowTelemetry(Telemetry telemetry, WorkflowCatalog catalog) {
         this.telemetry = telemetry;
         this.catalog = catalog;
+        this.replayed = telemetry.counter("muster_workflow_steps_replayed_total");
     }
 
     private static String trace(RunKey key, UUID runId) {
@@ -38,27 +52,34 @@ final class WorkflowTelemetry {
     }
 
     /** Only registered names become labels, which bounds their number. */
-    private void count(String metric, String type, String more) {
+    private void count(String metric, String type, @Nullable WorkflowState state) {
         String label = catalog.workflow(type) == null ? "" : type;
-        telemetry.counter(metric + "{type=\"" + label + "\"" + more + "}").increment();
+        counters.computeIfAbsent(new Series(metric, label, state), series -> telemetry.counter(series.name()))
+                .increment();
+    }
+
+    void replayed(int steps) {
+        replayed.add(steps);
     }
 
     void started(String type) {
-        count("muster_workflows_started_total", type, "");
+        count("muster_workflows_started_total", type, null);
     }
 
     void closed(String type, WorkflowState state) {
-        count("muster_workflows_closed_total", type, ",state=\"" + label(state) + "\"");
+        count("muster_workflows_closed_total", type, state);
     }
 
     void parked(String type) {
-        count("muster_workflows_parked_total", type, "");
+        count("muster_workflows_parked_total", type, null);
     }
 
     void attempted(ActivityType type, boolean succeeded) {
-        telemetry
-                .counter("muster_activity_attempts_total{activity=\"" + type.name() + "\",outcome=\""
-                        + (succeeded ? "ok" : "failed") + "\"}")
+        (succeeded ? successes : failures)
+                .computeIfAbsent(
+                        type.name(),
+                        name -> telemetry.counter("muster_activity_attempts_total{activity=\"" + name + "\",outcome=\""
+                                + (succeeded ? "ok" : "failed") + "\"}"))
                 .increment();
     }
 

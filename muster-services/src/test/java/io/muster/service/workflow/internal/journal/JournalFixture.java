@@ -110,4 +110,10 @@ abstract class JournalFixture extends WorkflowEngineContractFixture {
                 .filter(line -> line.getMessage().startsWith(code))
                 .toList();
     }
+
+    /** Returns the number of committed entries of the shard. */
+    long entries() {
+        pass(Duration.ofMillis(300));
+        return cluster.on("n1").node().glance("muster-shard-0").commitIndex();
+    }
 }
