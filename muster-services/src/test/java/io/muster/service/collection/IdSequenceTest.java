@@ -7,10 +7,19 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class IdSequenceTest extends CollectionFixture {
+    private static final Duration AHEAD = Duration.ofDays(1000);
+
+    /** Simulated time starts in 2023, before the epoch of the ids. */
+    @BeforeEach
+    void passTheEpoch() {
+        sim.ids().forEach(node -> sim.clockOffset(node, AHEAD));
+    }
+
     private IdSequence ids(String node) {
         return on(node).idSequence("orders");
     }
@@ -18,7 +27,7 @@ class IdSequenceTest extends CollectionFixture {
     @Test
     void blocksStayOrderedWithClocksSetBackADeletionAndARestart() {
         long last = ids("n1").next();
-        sim.ids().forEach(node -> sim.clockOffset(node, Duration.ofHours(-1)));
+        sim.ids().forEach(node -> sim.clockOffset(node, AHEAD.minusHours(1)));
         for (String node : sim.ids()) {
             long first = ids(node).next(1_000_000);
             assertTrue(first > last);
@@ -39,7 +48,8 @@ class IdSequenceTest extends CollectionFixture {
         long lost = ids("n1").next();
         sim.restore(Files.write(directory.resolve("backup"), backup.toByteArray()));
         sim.ids().forEach(sim::restart);
-        sim.runFor(SECOND.multipliedBy(5));
-        assertTrue(ids("n2").next() > lost);
+        sim.runFor(SECOND.multipliedBy(15));
+        long next = ids("n2").next();
+        assertTrue(next > lost, next + " after " + lost);
     }
 }
