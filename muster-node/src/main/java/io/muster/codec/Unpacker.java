@@ -139,7 +139,7 @@ public final class Unpacker {
     }
 
     /** Reads these packed bytes if they are next, and says so. */
-    boolean skips(byte[] packed) {
+    public boolean skips(byte[] packed) {
         if (has(packed.length) && Arrays.equals(bytes, at, at + packed.length, packed, 0, packed.length)) {
             at += packed.length;
             return true;

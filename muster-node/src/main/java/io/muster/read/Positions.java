@@ -1,44 +1,72 @@
 package io.muster.read;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
-/** The in-memory {@link ClientSession}. One lock suffices, because a client rarely makes concurrent calls. */
+/** The in-memory {@link ClientSession}. It takes no lock, because all callers outside requests share one instance. */
 final class Positions implements ClientSession {
-    private final Map<String, SessionToken> byGroup = new LinkedHashMap<>();
+    private final Map<String, Position> byGroup = new ConcurrentHashMap<>();
+    private final AtomicLong uses = new AtomicLong(1);
 
-    @Override
-    public synchronized Optional<SessionToken> token(String group) {
-        return Optional.ofNullable(byGroup.get(group));
+    private static final class Position {
+        final AtomicReference<@Nullable SessionToken> token = new AtomicReference<>();
+        volatile long lastUse;
     }
 
     @Override
-    public synchronized List<SessionToken> tokens() {
-        return List.copyOf(byGroup.values());
+    public Optional<SessionToken> token(String group) {
+        Position position = byGroup.get(group);
+        return position == null ? Optional.empty() : Optional.ofNullable(position.token.get());
     }
 
     @Override
-    public synchronized void saw(SessionToken token) {
-        SessionToken before = byGroup.get(token.group());
-        if (before != null && !before.cluster().equals(token.cluster())) {
-            throw new SessionTokenException("group " + token.group() + " of cluster " + token.cluster()
-                    + " was already seen in cluster " + before.cluster());
+    public List<SessionToken> tokens() {
+        SortedMap<Long, SessionToken> byUse = new TreeMap<>();
+        for (Position position : byGroup.values()) {
+            SessionToken token = position.token.get();
+            if (token != null) {
+                byUse.put(position.lastUse, token);
+            }
         }
-        // to the end: the groups that were used last are those that travel
-        byGroup.remove(token.group());
-        byGroup.put(token.group(), before == null || before.index() < token.index() ? token : before);
+        return List.copyOf(byUse.values());
     }
 
     @Override
-    public synchronized void forget(String group) {
+    public void saw(SessionToken token) {
+        Position position = byGroup.computeIfAbsent(token.group(), group -> new Position());
+        // The text of a session holds the groups that were used last.
+        if (position.lastUse != uses.get()) {
+            position.lastUse = uses.incrementAndGet();
+        }
+        SessionToken before;
+        do {
+            before = position.token.get();
+            if (before != null && !before.cluster().equals(token.cluster())) {
+                throw new SessionTokenException("group " + token.group() + " of cluster " + token.cluster()
+                        + " was already seen in cluster " + before.cluster());
+            }
+        } while ((before == null || before.index() < token.index()) && !position.token.compareAndSet(before, token));
+    }
+
+    @Override
+    public void forget(String group) {
         byGroup.remove(group);
     }
 
     @Override
-    public synchronized void forget(SessionToken token) {
-        byGroup.remove(token.group(), token);
+    public void forget(SessionToken token) {
+        Position position = byGroup.get(token.group());
+        SessionToken current = position == null ? null : position.token.get();
+        if (position != null && token.equals(current)) {
+            position.token.compareAndSet(current, null);
+        }
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /**
  * A log position in one group that a client has seen. Pass its text with the client's next call to any node: a read at
@@ -27,14 +26,25 @@ public record SessionToken(UUID cluster, String group, long index) {
 
     private static final byte FORMAT = 1;
     private static final int GROUP_AT = 1 + 2 * Long.BYTES + Long.BYTES;
-    private static final Pattern GROUP = Pattern.compile("[a-z][a-z0-9-]{0,62}");
+    private static final int GROUP_LENGTH_MAX = 63;
 
     /** Checks the name of the group and the index. */
     public SessionToken {
-        if (index < 0 || !GROUP.matcher(group).matches()) {
+        if (index < 0 || !isGroupName(group)) {
             throw new SessionTokenException(
                     "group '" + shown(group) + "' at index " + index + " is not a valid log position");
         }
+    }
+
+    /** Every write creates a token, so this avoids a regular expression. */
+    private static boolean isGroupName(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if ((c < 'a' || c > 'z') && (i == 0 || (c != '-' && (c < '0' || c > '9')))) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= GROUP_LENGTH_MAX;
     }
 
     /**

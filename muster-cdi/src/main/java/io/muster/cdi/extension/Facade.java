@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Annotated;
@@ -11,6 +12,7 @@ import jakarta.enterprise.inject.spi.configurator.AnnotatedMethodConfigurator;
 import jakarta.enterprise.inject.spi.configurator.AnnotatedTypeConfigurator;
 import java.lang.annotation.Annotation;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Creates the object that callers inject: the plain instance wrapped in the interceptors of its class and the router.
@@ -29,10 +31,22 @@ final class Facade {
         InterceptionFactory<T> factory = container.get().createInterceptionFactory(context, bean.javaClass());
         AnnotatedTypeConfigurator<T> configurator = factory.configure();
         copyMissingBindings(bean.type(), configurator);
+        boolean intercepted = mayBeIntercepted(bean.type()) || mayBeIntercepted(configurator.getAnnotated());
         configurator
                 .filterMethods(method -> bean.routes(method.getJavaMember()))
-                .forEach(method -> method.add(Routed.Literal.INSTANCE));
+                .forEach(method -> method.add(intercepted ? Routed.Literal.INSTANCE : RoutedDirectly.Literal.INSTANCE));
         return factory.createInterceptedInstance(plain);
+    }
+
+    /** Errs towards true, because a retry that the router does not know of would apply a write twice. */
+    private boolean mayBeIntercepted(AnnotatedType<?> type) {
+        return Stream.<Annotated>concat(Stream.of(type), type.getMethods().stream())
+                .flatMap(element -> element.getAnnotations().stream())
+                .map(Annotation::annotationType)
+                .anyMatch(kind -> kind != Replicated.class
+                        && (kind.getPackageName().equals("jakarta.interceptor")
+                                || container.get().isInterceptorBinding(kind)
+                                || container.get().isStereotype(kind)));
     }
 
     /** Bindings that other extensions added during discovery: the container starts from the bare class here. */

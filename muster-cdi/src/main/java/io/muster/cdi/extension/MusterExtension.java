@@ -70,6 +70,7 @@ public class MusterExtension implements Extension {
 
     void addInternals(@Observes BeforeBeanDiscovery event) {
         event.addInterceptorBinding(Routed.class);
+        event.addInterceptorBinding(RoutedDirectly.class);
 
         event.addInterceptorBinding(Adopted.class);
         beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
@@ -77,8 +78,8 @@ public class MusterExtension implements Extension {
 
     /** Returns Muster's own beans and interceptors, which either front end adds. */
     public static List<Class<?>> beans() {
-        List<Class<?>> beans =
-                new ArrayList<>(List.of(CallerInterceptor.class, RouterInterceptor.class, NodeProducers.class));
+        List<Class<?>> beans = new ArrayList<>(List.of(
+                CallerInterceptor.class, RouterInterceptor.class, DirectInterceptor.class, NodeProducers.class));
         beans.addAll(ServiceDeployment.beans());
         beans.addAll(OptionalBeans.present());
         return beans;

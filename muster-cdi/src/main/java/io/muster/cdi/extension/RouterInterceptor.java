@@ -2,6 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.routing.CallRouter;
+import io.muster.cdi.extension.routing.CallerContext;
 import io.muster.cdi.extension.routing.WriteInvocation;
 import io.muster.service.internal.WorkflowThread;
 import jakarta.annotation.Priority;
@@ -29,13 +30,18 @@ class RouterInterceptor {
     @AroundInvoke
     @Nullable
     Object route(InvocationContext call) throws Exception {
+        return route(lifecycle, call, CallerContext.of(call));
+    }
+
+    static @Nullable Object route(MusterLifecycle lifecycle, InvocationContext call, CallerContext caller)
+            throws Exception {
         WorkflowThread.forbid("a replicated bean");
         CallRouter router;
         try {
             router = lifecycle.running().router();
         } catch (NotReadyException e) {
-            throw WriteInvocation.notReached(call, e);
+            throw WriteInvocation.notReached(call, caller, e);
         }
-        return router.route(call);
+        return router.route(call, caller);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class ReplicatedBean<T> {
     private final String name;
     private final String group;
     private final Map<Signature, BeanMethod> methods;
+    private final Map<Method, BeanMethod> called = new ConcurrentHashMap<>();
     private final ObjectState state;
     private final @Nullable SnapshotMethods own;
     private final @Nullable BatchHook batchHook;
@@ -87,8 +89,15 @@ public final class ReplicatedBean<T> {
     }
 
     /** The method behind a call; null if it is not one that is routed. */
-    public @Nullable BeanMethod method(Method called) {
-        return methods.get(Signature.of(called));
+    public @Nullable BeanMethod method(Method method) {
+        BeanMethod known = called.get(method);
+        if (known == null) {
+            known = methods.get(Signature.of(method));
+            if (known != null) {
+                called.put(method, known);
+            }
+        }
+        return known;
     }
 
     /** Whether calls of a method go to the router. */

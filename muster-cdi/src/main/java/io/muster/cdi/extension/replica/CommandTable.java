@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -29,6 +30,9 @@ public final class CommandTable {
     private final Map<Key, Command> commands = new HashMap<>();
     private final String group;
 
+    // A hint that any thread may replace. Commands often repeat, and comparing bytes is cheaper than decoding names.
+    private @Nullable Command recent;
+
     private record Key(String bean, String id) {
         @Override
         public String toString() {
@@ -42,7 +46,8 @@ public final class CommandTable {
      * @param name see {@link #name}
      * @param number see {@link #number}
      */
-    record Command(ReplicatedBean<?> bean, WriteMethod method, String name, int number) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Command(ReplicatedBean<?> bean, WriteMethod method, String name, int number, byte[] header) {}
 
     /**
      * A command read from the log.
@@ -68,7 +73,17 @@ public final class CommandTable {
     private void add(ReplicatedBean<?> bean, WriteMethod write, String id) {
         Key key = new Key(bean.name(), id);
         String name = key.toString();
-        commands.put(key, new Command(bean, write, name, number(name)));
+        commands.put(
+                key,
+                new Command(bean, write, name, number(name), header(bean, id, 0).toByteArray()));
+    }
+
+    private static Packer header(ReplicatedBean<?> bean, String id, int argumentBytes) {
+        Packer out = new Packer(bean.name().length() + id.length() + argumentBytes + 16);
+        out.tuple(PARTS);
+        out.string(bean.name());
+        out.string(id);
+        return out;
     }
 
     /** The bytes of a call. */
@@ -78,11 +93,9 @@ public final class CommandTable {
             given = new @Nullable Object[arguments.length - 1];
             System.arraycopy(arguments, 0, given, 0, given.length);
         }
-        Packer out = new Packer();
-        out.tuple(PARTS);
-        out.string(bean.name());
-        out.string(method.id());
-        out.binary(method.arguments().encode(given));
+        byte[] packed = method.arguments().encode(given);
+        Packer out = header(bean, method.id(), packed.length);
+        out.binary(packed);
         return out.toByteArray();
     }
 
@@ -94,21 +107,27 @@ public final class CommandTable {
      * guess
      */
     Call decode(byte[] bytes, long index) {
-        Key key;
+        Command command = recent;
         byte[] packed;
         try {
             Unpacker in = new Unpacker(bytes);
-            key = key(in);
+            Key key = command != null && in.skips(command.header) ? null : key(in);
             packed = in.binary();
             in.finish();
+            command = key == null ? Objects.requireNonNull(command) : find(key, index);
         } catch (MalformedValueException e) {
             throw rejected(e);
         }
+        return new Call(command, arguments(command, packed, index));
+    }
+
+    private Command find(Key key, long index) {
         Command command = commands.get(key);
         if (command == null) {
             throw new IllegalStateException("index " + index + " calls " + key + ", " + unknown(key.bean(), key.id()));
         }
-        return new Call(command, arguments(command, packed, index));
+        recent = command;
+        return command;
     }
 
     /** What to do about a write that is not here. */

@@ -38,11 +38,8 @@ public record ReplicaScope(
         try {
             return body.run();
         } finally {
-            if (outer == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(outer);
-            }
+            // Removing the entry instead would allocate a new one for each command.
+            CURRENT.set(outer);
         }
     }
 

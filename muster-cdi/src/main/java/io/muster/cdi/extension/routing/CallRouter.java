@@ -56,11 +56,11 @@ public final class CallRouter {
         this.defaults = defaults;
     }
 
-    public @Nullable Object route(InvocationContext call) throws Exception {
+    public @Nullable Object route(InvocationContext call, CallerContext caller) throws Exception {
         ReplicatedBean<?> bean = instances.beanOf(call.getTarget());
         Object replica = bean == null ? instances.behind(call.getTarget()) : null;
         if (replica != null) {
-            return route(new ReplicaCall(call, replica));
+            return route(new ReplicaCall(call, replica), caller);
         }
         BeanMethod method = bean == null ? null : bean.method(call.getMethod());
         if (bean == null || method == null) {
@@ -75,8 +75,8 @@ public final class CallRouter {
             return call.proceed();
         }
         return switch (method) {
-            case WriteMethod write -> write(call, bean, write);
-            case ReadMethod read -> read(call, bean, read);
+            case WriteMethod write -> write(call, caller, bean, write);
+            case ReadMethod read -> read(call, caller, bean, read);
         };
     }
 
@@ -102,11 +102,10 @@ public final class CallRouter {
     // --- writes ---
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
-    private @Nullable Object write(InvocationContext call, ReplicatedBean<?> bean, WriteMethod method)
-            throws Exception {
-        CallerContext caller = CallerContext.of(call);
+    private @Nullable Object write(
+            InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, WriteMethod method) throws Exception {
         Group group = groupOf(bean, caller);
-        WriteInvocation attempt = WriteInvocation.of(call, method, defaults.writeTimeout());
+        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout());
         Bulk.Recording bulk = caller.bulk();
         if (bulk != null) {
             byte[] command = encode(call, bean, method, attempt);
@@ -212,10 +211,11 @@ public final class CallRouter {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
-    private @Nullable Object read(InvocationContext call, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
+    private @Nullable Object read(
+            InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
         @Nullable Object[] arguments = call.getParameters();
         Object target = call.getTarget();
-        CallerContext caller = CallerContext.of(call);
+
         ReadOptions options = options(method, caller.block());
         Group group = groupOf(bean, caller);
         if (!method.invoker().isAsync()) {

@@ -47,15 +47,20 @@ public final class WriteInvocation {
     }
 
     /** Begins a try of the logical call that an invocation belongs to. */
-    static WriteInvocation of(InvocationContext call, WriteMethod method, Duration fallback) {
-        WriteInvocation attempt = (WriteInvocation) call.getContextData().computeIfAbsent(NAME, name -> {
-            Duration own = method.timeout() == null ? fallback : method.timeout();
-            CallOptions.Block block = CallerContext.of(call).block();
-            return new WriteInvocation(
-                    block, method.where(), block == null ? own : block.timeout().orElse(own));
-        });
+    static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
+        if (!caller.intercepted()) {
+            return create(caller.block(), method, fallback);
+        }
+        WriteInvocation attempt = (WriteInvocation)
+                call.getContextData().computeIfAbsent(NAME, name -> create(caller.block(), method, fallback));
         attempt.begin();
         return attempt;
+    }
+
+    private static WriteInvocation create(CallOptions.@Nullable Block block, WriteMethod method, Duration fallback) {
+        Duration own = method.timeout() == null ? fallback : method.timeout();
+        return new WriteInvocation(
+                block, method.where(), block == null ? own : block.timeout().orElse(own));
     }
 
     /** Begins the commit of a bulk write, with the options of the calling thread. */
@@ -78,13 +83,13 @@ public final class WriteInvocation {
      * What an invocation is told that did not get as far as its method. Of a read there is nothing that could have
      * happened before.
      */
-    public static MusterException notReached(InvocationContext call, MusterException failure) {
+    public static MusterException notReached(InvocationContext call, CallerContext caller, MusterException failure) {
         if (call.getContextData().get(NAME) instanceof WriteInvocation earlier) {
             earlier.begin();
             return earlier.failed(failure);
         }
         return call.getMethod().isAnnotationPresent(Write.class)
-                ? new WriteInvocation(CallerContext.of(call).block(), "", Duration.ZERO).failed(failure)
+                ? new WriteInvocation(caller.block(), "", Duration.ZERO).failed(failure)
                 : failure;
     }
 

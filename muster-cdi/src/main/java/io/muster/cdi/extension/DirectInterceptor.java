@@ -1,0 +1,29 @@
+package io.muster.cdi.extension;
+
+import io.muster.cdi.extension.routing.CallerContext;
+import jakarta.annotation.Priority;
+import jakarta.inject.Inject;
+import jakarta.interceptor.AroundInvoke;
+import jakarta.interceptor.Interceptor;
+import jakarta.interceptor.InvocationContext;
+import org.jspecify.annotations.Nullable;
+
+/** The only interceptor of a method. Nothing can retry its call or change its thread, so it keeps no context data. */
+@RoutedDirectly
+@Interceptor
+@Priority(Interceptor.Priority.PLATFORM_AFTER + 901)
+class DirectInterceptor {
+    private final MusterLifecycle lifecycle;
+
+    @Inject
+    DirectInterceptor(MusterLifecycle lifecycle) {
+        this.lifecycle = lifecycle;
+    }
+
+    @AroundInvoke
+    @Nullable
+    Object route(InvocationContext call) throws Exception {
+        return RouterInterceptor.route(
+                lifecycle, call, CallerContext.direct(lifecycle.sessions().current()));
+    }
+}
