@@ -136,11 +136,13 @@ final class Members {
     /** Folded so that the order of members does not count: neither the JVM nor the next version promises it. */
     long digest(Object target, int depth) {
         int below = Digests.below(depth);
-        Member[] present = present(target);
-        long sum = present.length;
-        for (Member member : present) {
-            long digest = member.shape().fold(member.getter().get(target), below);
-            sum += Digests.then(member.packed().digest(), digest);
+        long sum = 0;
+        for (int i = 0; i < list.length; i++) {
+            Member member = list[i];
+            Object value = member.getter().get(target);
+            if (!added.get(i) || !Objects.equals(value, member.shape().missing())) {
+                sum += 1 + Digests.then(member.packed().digest(), member.shape().fold(value, below));
+            }
         }
         return Digests.mix(sum);
     }

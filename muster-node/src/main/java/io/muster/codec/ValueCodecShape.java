@@ -22,6 +22,7 @@ record ValueCodecShape(ValueCodec<Object> codec) implements Shape<Object> {
 
     @Override
     public long digest(Object value, int depth) {
-        return Digests.of(codec.encode(value));
+        byte[] encoded = codec.encode(value);
+        return value instanceof DigestedBytes digested ? digested.digestOf(encoded) : Digests.of(encoded);
     }
 }

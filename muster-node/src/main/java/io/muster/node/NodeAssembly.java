@@ -73,7 +73,6 @@ import io.muster.wire.HandshakeInfo;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -456,8 +455,9 @@ public final class NodeAssembly {
         SnapshotEvents news = new SnapshotEvents(loop.events(), loop.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(), SnapshotWorker.pace(how.throttle()), random.nextLong() >>> 2, news);
-        List<Applier> appliers = new ArrayList<>();
-        for (int left = ApplierPool.needed(groups, !kinds.isEmpty()); left > 0; left--) {
+        // A simulation must not depend on its machine.
+        int processors = environment.hasSystemThreads() ? Runtime.getRuntime().availableProcessors() : 1;
+        ApplierPool appliers = ApplierPool.of(groups, !kinds.isEmpty(), processors, () -> {
             ApplyProgress applyProgress = new ApplyProgress(environment::nanoTime);
             SnapshotScheduler scheduler = new SnapshotScheduler(
                     storage.snapshots(),
@@ -467,14 +467,14 @@ public final class NodeAssembly {
                     metrics,
                     () -> log.stats().bytes(),
                     applyProgress);
-            appliers.add(new Applier(
-                    loop.events(), metrics, classLoader, container, storage.snapshots(), scheduler, applyProgress));
-        }
-        loop.serve(writer.tasks(), ApplierPool.of(appliers, groups), snapshotWorker);
+            return new Applier(
+                    loop.events(), metrics, classLoader, container, storage.snapshots(), scheduler, applyProgress);
+        });
+        loop.serve(writer.tasks(), appliers, snapshotWorker);
         return new NodeThreads(
                 environment.worker(loop, loop.bell(), e -> life.fail(NodeHealth.Part.NODE, e)),
                 environment.worker(writer, writer.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),
-                appliers.stream()
+                appliers.all().stream()
                         .map(each -> environment.worker(each, each.bell(), e -> life.fail(NodeHealth.Part.APPLIER, e)))
                         .toList(),
                 environment.worker(keeper, keeper.bell(), e -> life.fail(NodeHealth.Part.LOG, e)),

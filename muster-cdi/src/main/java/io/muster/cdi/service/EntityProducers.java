@@ -11,8 +11,10 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.spi.InjectionPoint;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Produces the beans for entities. They can be injected before the node has started. */
@@ -70,6 +72,12 @@ public class EntityProducers {
         @Override
         public EntityRef<T> ref(String id) {
             return target().ref(id);
+        }
+
+        @Override
+        public List<String> tellAll(
+                Collection<String> ids, @Nullable String key, Function<String, EntityRef.Tell<T>> tells) {
+            return target().tellAll(ids, key, tells);
         }
 
         @Override

@@ -48,6 +48,13 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
+    /** A caller on another node waits for an entry that this node has applied. */
+    public static final class CommitAwaited extends LoopEvent {
+        public CommitAwaited(int group) {
+            super(group);
+        }
+    }
+
     /** A snapshot of the own state is durable. */
     public static final class SnapshotTaken extends LoopEvent {
         public final SnapshotMark mark;

@@ -1,6 +1,7 @@
 package io.muster.node.env;
 
 import io.muster.Subscriber;
+import io.muster.spi.ScreeningSubscriber;
 import java.lang.System.Logger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ public final class NoticeHub {
     // Replaced on change, so that the applier can start deliveries after it has released the lock.
     private volatile List<Subscription> subscriptions = List.of();
     private long applied;
+    // Applier only.
+    private boolean announce;
 
     /** A published object and the log index of its command. */
     public record Notice(long index, Object value) {}
@@ -74,9 +77,22 @@ public final class NoticeHub {
         hand(index, notices, false);
     }
 
-    /** Returns whether the group has a subscriber on this node. */
-    public boolean hasSubscribers() {
-        return !subscriptions.isEmpty();
+    /** Returns whether a subscriber on this node needs its notices without delay. */
+    public boolean isAwaited() {
+        List<Subscription> all = subscriptions;
+        for (int i = 0; i < all.size(); i++) {
+            if (!(all.get(i).subscriber instanceof ScreeningSubscriber screening) || screening.isWaiting()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a subscriber has asked, since the last call, that the commit be announced. Applier only. */
+    public boolean takeAnnouncement() {
+        boolean asked = announce;
+        announce = false;
+        return asked;
     }
 
     /** Reports that the state was replaced by the one at an index. Applier only. */
@@ -90,15 +106,18 @@ public final class NoticeHub {
         try {
             applied = index;
             all = subscriptions;
-            if (all.isEmpty() || (notices.isEmpty() && !reset)) {
-                return;
-            }
-            Batch batch = new Batch(index, List.copyOf(notices));
-            all.forEach(each -> each.add(batch));
         } finally {
             lock.unlock();
         }
-        all.forEach(Subscription::start);
+        if (notices.isEmpty() && !reset) {
+            return;
+        }
+        for (Subscription each : all) {
+            List<Notice> wanted = each.screen(notices);
+            if (reset || !wanted.isEmpty()) {
+                each.offer(new Batch(index, wanted));
+            }
+        }
     }
 
     /** The queue of one subscriber, guarded by the hub's lock. */
@@ -113,6 +132,31 @@ public final class NoticeHub {
 
         Subscription(Subscriber subscriber) {
             this.subscriber = subscriber;
+        }
+
+        List<Notice> screen(List<Notice> notices) {
+            if (!(subscriber instanceof ScreeningSubscriber screening)) {
+                return List.copyOf(notices);
+            }
+            List<Notice> wanted = new ArrayList<>();
+            for (Notice notice : notices) {
+                switch (screening.screen(notice.value)) {
+                    case DONE -> {}
+                    case DELIVER -> wanted.add(notice);
+                    case ANNOUNCE -> announce = true;
+                }
+            }
+            return wanted;
+        }
+
+        void offer(Batch batch) {
+            lock.lock();
+            try {
+                add(batch);
+            } finally {
+                lock.unlock();
+            }
+            start();
         }
 
         void add(Batch batch) {

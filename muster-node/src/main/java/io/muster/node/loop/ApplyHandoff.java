@@ -44,7 +44,7 @@ final class ApplyHandoff {
                 && (leads
                         || awaited
                         || tick != wokenAt
-                        || group.state().notices().hasSubscribers())) {
+                        || group.state().notices().isAwaited())) {
             sleeping.ring();
             sleeping = null;
             wokenAt = tick;

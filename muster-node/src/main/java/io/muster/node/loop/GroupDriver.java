@@ -30,7 +30,6 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Input;
 import io.muster.raft.Message;
-import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.raft.Replica;
 import io.muster.raft.Restored;
@@ -67,6 +66,7 @@ public final class GroupDriver {
 
     private final ReadLeases readLeases = new ReadLeases();
     private final ApplyHandoff handoff;
+    private final StateTraffic stateTraffic;
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
@@ -87,6 +87,7 @@ public final class GroupDriver {
         this.groupContext = groupContext;
         this.outlets = outlets;
         this.handoff = new ApplyHandoff(groupContext, outlets);
+        this.stateTraffic = new StateTraffic(groupContext, outlets);
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
@@ -276,14 +277,7 @@ public final class GroupDriver {
     void callsConnected(long peer) {
         begin();
         calls.callsConnected(peer, now);
-        toChecks(peer, null);
-        outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
-    }
-
-    private void toChecks(long peer, @Nullable Payload payload) {
-        if (groupContext.state().isCompared()) {
-            outlets.applier(id()).offer(new ApplyTask.FromPeer(id(), groupContext.state(), peer, payload));
-        }
+        stateTraffic.onConnected(peer);
     }
 
     void callsDisconnected(long peer) {
@@ -312,12 +306,9 @@ public final class GroupDriver {
             case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
             case LoopEvent.SnapshotTaken taken -> step(new Input.SnapshotTaken(taken.mark, taken.retain));
             case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
-            case LoopEvent.ToPeer message ->
-                groupContext
-                        .node()
-                        .send(
-                                message.peer,
-                                new Call.Reply(id(), PeerMessage.TOKEN, Call.Reply.APPLIED, 0, message.payload));
+            // A leader announces its commit index at each tick, also at a repeated one.
+            case LoopEvent.CommitAwaited awaited -> step(new Input.Tick(outlets.tick()));
+            case LoopEvent.ToPeer message -> stateTraffic.sendCheck(message);
             case LoopEvent.Applied applied -> {
                 step(new Input.Applied(applied.index));
                 reads.applied(applied.index);
@@ -341,24 +332,13 @@ public final class GroupDriver {
         switch (call) {
             case Call.Reply reply -> {
                 if (reply.token() == PeerMessage.TOKEN) {
-                    toChecks(peer, reply.payload());
+                    stateTraffic.onCheck(peer, reply.payload());
                 } else if (!coordinator.reply(reply)) {
                     calls.reply(reply, now);
                 }
             }
             case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
-            case Call.SnapshotAsk ask -> {
-                // a leader has other things to do, and is asked by name if nobody else has one
-                // Where replicas differ, only the leader's state may spread.
-                boolean declines = leadership.leads() || groupContext.state().divergence() != null;
-                boolean lacks =
-                        groupContext.state().none() || groupContext.state().isDiverged() || steps.frozen();
-                if (lacks || (ask.seeks() && declines)) {
-                    groupContext.node().send(peer, Call.SnapshotPiece.gone(ask));
-                } else {
-                    outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
-                }
-            }
+            case Call.SnapshotAsk ask -> stateTraffic.onSnapshotRequest(peer, ask, leadership.leads(), steps.frozen());
             case Call.SnapshotPiece piece -> outlets.pieces().offer(new SnapshotTask.Arrived(peer, piece));
             case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
             case DirectCall direct -> throw new IllegalArgumentException("a direct call belongs to no group");
@@ -451,15 +431,8 @@ public final class GroupDriver {
             case Effect.Began begun -> coordinator.began(begun.request());
             case Effect.RefuseRequest refusal -> coordinator.refused(refusal.request(), refusal.refusal());
             case Effect.Distrust distrust -> groupContext.node().distrust(distrust.peer());
-            case Effect.FetchSnapshot fetch ->
-                outlets.snapshotWorker()
-                        .offer(
-                                groupContext.state().none()
-                                        ? new SnapshotTask.Head(groupContext.id(), fetch.mark())
-                                        : SnapshotTask.Offered.of(fetch, groupContext.id(), groupContext.node()));
-            case Effect.Restore restore ->
-                outlets.applier(groupContext.id())
-                        .offer(new ApplyTask.Restore(groupContext.id(), groupContext.state(), restore.mark()));
+            case Effect.FetchSnapshot fetch -> stateTraffic.fetch(fetch);
+            case Effect.Restore restore -> stateTraffic.restore(restore);
             case Effect.Announce announced -> announced(announced);
             case Effect.Halt halt -> outlets.halt(halt.reason());
         }

@@ -208,6 +208,9 @@ public final class Applier implements Duty {
         } else if (loop.leave(new LoopEvent.Applied(task.group, last, List.of())) && task.state.awaited()) {
             loop.ring();
         }
+        if (task.state.notices().takeAnnouncement()) {
+            loop.offer(new LoopEvent.CommitAwaited(task.group));
+        }
         return covered < task.entries.size();
     }
 

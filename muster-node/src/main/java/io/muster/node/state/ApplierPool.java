@@ -1,74 +1,91 @@
 package io.muster.node.state;
 
 import io.muster.duty.Mailbox;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Assigns each group to one applier thread, so that its commands keep their order.
  *
- * <p>While there are no more groups than appliers, a blocked group delays no other. The groups of Muster's services
- * never share an applier with the application's, so that a slow command cannot delay the renewal of a lease.
+ * <p>While there are no more groups than appliers, a blocked group delays no other. The application's groups, the
+ * shards and the other groups of the services have separate appliers, so that a slow command cannot delay the renewal
+ * of a lease. Shards run no user code, so more appliers than processors would only add context switches.
  */
 public final class ApplierPool {
-    /** The most appliers for the application, and the most for services. Each one costs memory. */
+    /** The most appliers of each kind. Each one costs memory. */
     static final int MAX = 8;
 
-    public static final ApplierPool NONE = new ApplierPool(List.of(), Map.of());
+    public static final ApplierPool NONE = new ApplierPool();
 
-    private final List<Applier> forApplication;
-    private final List<Applier> forServices;
-    // The ids of static groups, in ascending order.
-    private final int[] applicationGroups;
-    private final int[] serviceGroups;
+    private final List<Applier> all = new ArrayList<>();
+    private final Map<Integer, Applier> ofStaticGroups = new HashMap<>();
+    private int applicationAppliers;
+    private int applicationGroups;
 
-    private ApplierPool(List<Applier> all, Map<String, Integer> staticGroups) {
-        this.applicationGroups = ids(staticGroups, false);
-        this.serviceGroups = ids(staticGroups, true);
-        int split = all.size() - Math.min(MAX, serviceGroups.length);
-        this.forApplication = List.copyOf(all.subList(0, split));
-        this.forServices = List.copyOf(all.subList(split, all.size()));
+    private enum Kind {
+        APPLICATION,
+        SERVICE,
+        SHARD;
+
+        /** The group catalog has the prefix of services, but runs beside the groups that it lists. */
+        static Kind of(String group) {
+            if (!group.startsWith("muster-") || group.equals("muster-groups")) {
+                return APPLICATION;
+            }
+            return group.startsWith("muster-shard-") ? SHARD : SERVICE;
+        }
     }
 
-    /** The group catalog has the prefix of services, but runs beside the groups that it lists. */
-    private static boolean isService(String group) {
-        return group.startsWith("muster-") && !group.equals("muster-groups");
-    }
-
-    private static int[] ids(Map<String, Integer> groups, boolean ofServices) {
-        return groups.entrySet().stream()
-                .filter(group -> isService(group.getKey()) == ofServices)
-                .mapToInt(Map.Entry::getValue)
-                .sorted()
-                .toArray();
-    }
+    private ApplierPool() {}
 
     /**
-     * Returns how many appliers a node needs.
+     * Creates the appliers of a node.
      *
-     * @param staticGroups the ids of its static groups, by name
-     * @param more whether groups can be created at run time
+     * @param createsGroups whether further groups can be created at run time
      */
-    public static int needed(Map<String, Integer> staticGroups, boolean more) {
-        int services = ids(staticGroups, true).length;
-        return Math.min(MAX, services) + (more ? MAX : Math.clamp(staticGroups.size() - (long) services, 1, MAX));
+    public static ApplierPool of(
+            Map<String, Integer> staticGroups, boolean createsGroups, int processors, Supplier<Applier> factory) {
+        ApplierPool pool = new ApplierPool();
+        List<Integer> application = ids(staticGroups, Kind.APPLICATION);
+        pool.applicationGroups = application.size();
+        pool.applicationAppliers = createsGroups ? MAX : Math.clamp(application.size(), 1, MAX);
+        pool.assign(application, pool.applicationAppliers, factory);
+        List<Integer> services = ids(staticGroups, Kind.SERVICE);
+        pool.assign(services, Math.min(services.size(), MAX), factory);
+        List<Integer> shards = ids(staticGroups, Kind.SHARD);
+        pool.assign(shards, Math.min(shards.size(), Math.clamp(processors, 2, MAX)), factory);
+        return pool;
     }
 
-    /** Creates a pool of as many appliers as {@link #needed} returns. */
-    public static ApplierPool of(List<Applier> all, Map<String, Integer> staticGroups) {
-        return new ApplierPool(all, staticGroups);
+    private static List<Integer> ids(Map<String, Integer> groups, Kind kind) {
+        return groups.entrySet().stream()
+                .filter(group -> Kind.of(group.getKey()) == kind)
+                .map(Map.Entry::getValue)
+                .sorted()
+                .toList();
+    }
+
+    private void assign(List<Integer> groups, int count, Supplier<Applier> factory) {
+        List<Applier> added = Stream.generate(factory).limit(count).toList();
+        all.addAll(added);
+        for (int i = 0; i < groups.size(); i++) {
+            ofStaticGroups.put(groups.get(i), added.get(i % count));
+        }
+    }
+
+    /** Returns all appliers, those of the application first. */
+    public List<Applier> all() {
+        return List.copyOf(all);
     }
 
     /** Returns the inbox of a group's applier. Groups created at run time have consecutive ids. */
     public Mailbox<ApplyTask> tasks(int group) {
-        int service = Arrays.binarySearch(serviceGroups, group);
-        if (service >= 0) {
-            return forServices.get(service % forServices.size()).tasks();
-        }
-        int place = group < 0
-                ? applicationGroups.length + Math.floorMod(group & Integer.MAX_VALUE, forApplication.size())
-                : Math.max(0, Arrays.binarySearch(applicationGroups, group));
-        return forApplication.get(place % forApplication.size()).tasks();
+        Applier fixed = ofStaticGroups.get(group);
+        long place = (long) applicationGroups + (group & Integer.MAX_VALUE);
+        return (fixed != null ? fixed : all.get((int) (place % applicationAppliers))).tasks();
     }
 }

@@ -1,6 +1,8 @@
 package io.muster.service.entity;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,4 +52,19 @@ public interface Entities<T> {
      * @param message the message
      */
     List<@Nullable Object> arguments(StoredMessage message);
+
+    /**
+     * Sends a persisted tell to each of many entities. They share their round trips and fsyncs, and are all
+     * committed on return. They are not atomic: after a failure, repeat the call with the same key.
+     *
+     * @param ids the entities; with a key, an id may occur only once
+     * @param key the {@linkplain EntityRef#key idempotency key} of each tell, or null
+     * @param tells returns the tell for an id
+     * @return the ids of the messages, in the same order
+     * @throws io.muster.MusterException if a tell fails; the outcome is definite only if none was stored
+     */
+    default List<String> tellAll(
+            Collection<String> ids, @Nullable String key, Function<String, EntityRef.Tell<T>> tells) {
+        return ids.stream().map(id -> ref(id).key(key).tell(tells.apply(id))).toList();
+    }
 }

@@ -1,12 +1,13 @@
 package io.muster.service.internal;
 
+import io.muster.codec.DigestedBytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string: the form in which user values pass through commands and tables. */
-public final class Bytes implements Comparable<Bytes> {
+public final class Bytes extends DigestedBytes implements Comparable<Bytes> {
     /** The string of length 0. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 

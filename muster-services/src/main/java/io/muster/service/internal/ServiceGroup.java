@@ -99,7 +99,7 @@ public final class ServiceGroup<C, R> {
     /** Like {@link #call}, without an attempt to raise the level first. */
     R callAtAnyLevel(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
-        return state.reply(group.call(state.encode(command), options));
+        return state.reply(group.call(state.encodeToSubmit(command), options));
     }
 
     /** Writes a command without waiting. Callbacks of the future must not block. */
@@ -110,7 +110,7 @@ public final class ServiceGroup<C, R> {
     /** Writes a command without waiting. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
-        byte[] bytes = state.encode(command);
+        byte[] bytes = state.encodeToSubmit(command);
         return host().system().withCallbacks(() -> group.submit(bytes, options)).thenApply(state::reply);
     }
 

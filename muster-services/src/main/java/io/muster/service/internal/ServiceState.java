@@ -35,6 +35,9 @@ public final class ServiceState<C, R> implements CommandHandler {
     private volatile long publishedLevel;
     private Class<?> lastCommand = Void.class;
 
+    // The command about to be submitted, which needs no check. If threads race, one of them checks anyway.
+    private byte @Nullable [] justEncoded;
+
     /** Creates the handler. Groups of one kind, such as all shards, share their command numbers. */
     public ServiceState(String kind, Class<C> commandType, Class<R> replyType, ServiceLogic<C, R> logic) {
         this.kind = kind;
@@ -53,6 +56,13 @@ public final class ServiceState<C, R> implements CommandHandler {
             throw rejected(String.valueOf(e.getMessage()));
         }
         return out.toByteArray();
+    }
+
+    /** Encodes a command that the caller submits next, unchanged. */
+    byte[] encodeToSubmit(C command) {
+        byte[] bytes = encode(command);
+        justEncoded = bytes;
+        return bytes;
     }
 
     R reply(CommandResult result) {
@@ -123,6 +133,10 @@ public final class ServiceState<C, R> implements CommandHandler {
 
     @Override
     public @Nullable String fault(byte[] command) {
+        if (command == justEncoded) {
+            justEncoded = null;
+            return null;
+        }
         try {
             decode(command);
             return null;

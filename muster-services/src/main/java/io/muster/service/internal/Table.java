@@ -4,11 +4,14 @@ import io.muster.LargeMap;
 import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Table<K, V> extends Rows {
     private final TypeCodec<K> keys;
     private final TypeCodec<V> values;
-    private final LargeMap<K, V> rows = new LargeMap<>();
+    private final LargeMap<K, Stored<V>> rows = new LargeMap<>();
     private final List<Index<K, V>> indexes = new ArrayList<>();
     private long digest;
+
+    /** A row with its share of the digest, so that replacing or removing it hashes nothing. */
+    private record Stored<V>(V row, long digest) {}
 
     /**
      * Data that is derived from the rows and not saved. Its content must not depend on the order of the changes.
@@ -49,28 +55,26 @@ public final class Table<K, V> extends Rows {
 
     /** Returns a row, or null. */
     public @Nullable V find(K key) {
-        return rows.get(key);
+        Stored<V> stored = rows.get(key);
+        return stored == null ? null : stored.row;
     }
 
     /** Returns a row that an index has named. */
     public V require(K key) {
-        return Objects.requireNonNull(rows.get(key), "an index names a missing row");
+        return Objects.requireNonNull(find(key), "an index names a missing row");
     }
 
     /** Inserts or replaces a row, and returns the previous one or null. */
     public @Nullable V put(K key, V row) {
-        V before = rows.put(key, row);
-        changed(key, before, row);
-        return before;
+        Stored<V> after = new Stored<>(row, Tables.mix(keys.digest(key), values.digest(row)));
+        digest += after.digest;
+        return replaced(key, rows.put(key, after), row);
     }
 
     /** Removes a row, and returns it or null. */
     public @Nullable V remove(K key) {
-        V before = rows.remove(key);
-        if (before != null) {
-            changed(key, before, null);
-        }
-        return before;
+        Stored<V> before = rows.remove(key);
+        return before == null ? null : replaced(key, before, null);
     }
 
     @Override
@@ -80,19 +84,16 @@ public final class Table<K, V> extends Rows {
 
     /** Returns a read-only view for queries. Its order may differ between replicas. */
     public Map<K, V> rows() {
-        return Collections.unmodifiableMap(rows);
+        return new View();
     }
 
-    private void changed(K key, @Nullable V before, @Nullable V after) {
-        long keyDigest = keys.digest(key);
-        digest += digest(keyDigest, after) - digest(keyDigest, before);
-        for (Index<K, V> index : indexes) {
-            index.changed(key, before, after);
+    private @Nullable V replaced(K key, @Nullable Stored<V> stored, @Nullable V after) {
+        V before = stored == null ? null : stored.row;
+        digest -= stored == null ? 0 : stored.digest;
+        for (int i = 0; i < indexes.size(); i++) {
+            indexes.get(i).changed(key, before, after);
         }
-    }
-
-    private long digest(long key, @Nullable V row) {
-        return row == null ? 0 : Tables.mix(key, values.digest(row));
+        return before;
     }
 
     @Override
@@ -102,12 +103,12 @@ public final class Table<K, V> extends Rows {
 
     @Override
     protected Consumer<Packer> freeze() {
-        Map<K, V> frozen = rows.freeze();
+        Map<K, Stored<V>> frozen = rows.freeze();
         return out -> {
             out.map(frozen.size());
-            frozen.forEach((key, row) -> {
+            frozen.forEach((key, stored) -> {
                 keys.write(out, key);
-                values.write(out, row);
+                values.write(out, stored.row);
             });
             out.end();
         };
@@ -115,7 +116,7 @@ public final class Table<K, V> extends Rows {
 
     @Override
     protected void clear() {
-        rows.forEach((key, row) -> indexes.forEach(index -> index.changed(key, row, null)));
+        rows.forEach((key, stored) -> replaced(key, stored, null));
         rows.clear();
         digest = 0;
     }
@@ -126,5 +127,35 @@ public final class Table<K, V> extends Rows {
             put(Objects.requireNonNull(keys.read(in)), Objects.requireNonNull(values.read(in)));
         }
         in.end();
+    }
+
+    private final class View extends AbstractMap<K, V> {
+        @Override
+        public @Nullable V get(Object key) {
+            Stored<V> stored = rows.get(key);
+            return stored == null ? null : stored.row;
+        }
+
+        @Override
+        public boolean containsKey(Object key) {
+            return rows.containsKey(key);
+        }
+
+        @Override
+        public Set<Map.Entry<K, V>> entrySet() {
+            return new AbstractSet<>() {
+                @Override
+                public Iterator<Map.Entry<K, V>> iterator() {
+                    return rows.entrySet().stream()
+                            .map(row -> Map.entry(row.getKey(), row.getValue().row))
+                            .iterator();
+                }
+
+                @Override
+                public int size() {
+                    return rows.size();
+                }
+            };
+        }
     }
 }

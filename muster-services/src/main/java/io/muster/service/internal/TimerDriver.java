@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import io.muster.spi.ScreeningSubscriber;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,15 +36,27 @@ public final class TimerDriver {
         telemetry.gauge("muster_timers_overdue_milliseconds" + label, overdueMillis::get);
         Driver made = new Driver(group.host(), group.group().name() + "-timers");
         this.driver = made;
-        this.unsubscribe = group.host()
-                .system()
-                .withCallbacks(() -> group.subscribe(
-                        notice -> {
-                            if (notice instanceof Timers.Notice && group.leadingTerm() > 0) {
-                                made.wake();
-                            }
-                        },
-                        made::wake));
+        this.unsubscribe = group.host().system().withCallbacks(() -> group.subscribe(new EarlierTimers(group, made)));
+    }
+
+    /** Wakes the leader's driver when the first timer has become earlier. */
+    private record EarlierTimers(ServiceGroup<?, ?> group, Driver driver) implements ScreeningSubscriber {
+        @Override
+        public Verdict screen(Object notice) {
+            return notice instanceof Timers.Notice ? Verdict.DELIVER : Verdict.DONE;
+        }
+
+        @Override
+        public void notice(long index, Object notice) {
+            if (group.leadingTerm() > 0) {
+                driver.wake();
+            }
+        }
+
+        @Override
+        public void reset(long index) {
+            driver.wake();
+        }
     }
 
     /** Starts the driver of a group, given the command whose apply takes the due timers. */

@@ -7,6 +7,7 @@ import io.muster.codec.TypeVariables;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.sql.Transactions;
+import io.muster.spi.Telemetry;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
@@ -20,7 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,8 @@ public final class EntityModel {
     private final EntityType<?> type;
     private final Map<String, RpcMethod> byName = new TreeMap<>();
     private final Map<Method, RpcMethod> byMethod = new HashMap<>();
+
+    private final Map<String, LongAdder> calls = new ConcurrentHashMap<>();
 
     /** Receives the mistakes in a type. */
     public interface Problems {
@@ -162,6 +167,14 @@ public final class EntityModel {
                         type.shardGroupResolver().shardGroup(type.name(), id),
                         "the ShardGroupResolver returned null: return Optional.empty() for the group of the type")
                 .orElse(type.shardGroup());
+    }
+
+    /** Returns the counter of this type's calls with an outcome. */
+    LongAdder calls(String outcome, Telemetry telemetry) {
+        return calls.computeIfAbsent(
+                outcome,
+                first -> telemetry.counter(
+                        "muster_entity_calls_total{type=\"" + type.name() + "\",outcome=\"" + outcome + "\"}"));
     }
 
     EntityType<?> type() {

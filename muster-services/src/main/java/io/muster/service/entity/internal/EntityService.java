@@ -22,11 +22,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterEntities} on one node. */
@@ -256,6 +259,24 @@ final class EntityService implements ClusterEntities {
                     api,
                     address(id),
                     new Reference.Options(null, 0, 0, shards.options().timeout()));
+        }
+
+        @Override
+        public List<String> tellAll(
+                Collection<String> ids, @Nullable String key, Function<String, EntityRef.Tell<T>> tells) {
+            Turn turn = Turn.current();
+            if (key == null && turn != null && turn.message() != null) {
+                // They are committed with the result of the running method.
+                return Entities.super.tellAll(ids, null, tells);
+            }
+            if (key != null && Set.copyOf(ids).size() < ids.size()) {
+                throw new IllegalArgumentException(
+                        "an id occurs twice, but a key counts once for each entity: use two keys");
+            }
+            return new BulkTell(EntityService.this)
+                    .send(ids.stream()
+                            .map(id -> StoredTell.of(ref(id).key(key), tells.apply(id)))
+                            .toList());
         }
 
         @Override

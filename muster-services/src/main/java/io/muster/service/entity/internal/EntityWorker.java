@@ -92,10 +92,7 @@ final class EntityWorker implements PartWorker {
     }
 
     void count(Activation entity, String outcome) {
-        leader.node()
-                .telemetry()
-                .counter("muster_entity_calls_total{type=\"" + entity.type().name() + "\",outcome=\"" + outcome + "\"}")
-                .increment();
+        entity.model().calls(outcome, leader.node().telemetry()).increment();
     }
 
     /** Runs code, which must not wait, under the lock of the mailboxes. */

@@ -101,7 +101,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         RpcMethod method = recorded.method();
         if (!method.rpc().persisted()) {
             throw misuse(method.name() + " of " + address
-                    + " is best effort, so the outbox cannot deliver it once: add persisted = true");
+                    + " is best effort, so neither the outbox nor tellAll can store it: add persisted = true");
         }
         check(method, Turn.current() != null, List.of());
         return new StoredTell(

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,18 @@ final class StoredClient {
         }
         InboxCommand.Enqueue withWindow = enqueue.with(call.with(keep, null));
         return shards.level(shard) >= 2 ? List.of(enqueue, withWindow) : List.of(withWindow, enqueue);
+    }
+
+    /** Begins to store a tell. It has only one form, because no reply is kept. */
+    CompletableFuture<Inboxes.Receipt> submit(ShardId shard, InboxCommand.Enqueue tell, @Nullable String key) {
+        admit(shard, tell);
+        return shards.submit(
+                shard,
+                tell.with(tell.call().with(0, null)),
+                tell.call().context(),
+                shards.options()
+                        .withIdempotencyKey(
+                                key == null ? null : scoped(tell.call().to(), key)));
     }
 
     private void admit(ShardId shard, InboxCommand.Enqueue enqueue) {

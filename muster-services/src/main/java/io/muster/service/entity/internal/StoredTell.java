@@ -3,11 +3,13 @@ package io.muster.service.entity.internal;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
+import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.sharding.internal.ShardId;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,16 +44,30 @@ public record StoredTell(
 
     /** Stores the call in its shard, once for the caller's key or else for the given one. */
     void send(EntityService service, String idempotencyKey) {
-        ShardId shard = service.shards().layout().locate(shardGroup, to.type(), to.id());
-        CallContexts.Values values =
-                context.isEmpty() || !service.shards().awaitLevel2(shard) ? null : new CallContexts.Values(context);
-        var call = new InboxCommand.Call(to, method, arguments, List.of(), 0, values);
+        ShardId shard = shard(service);
         var unused = service.stored()
                 .store(
                         shard,
-                        new InboxCommand.Enqueue("", call, delay, notBefore),
+                        command(service, shard),
                         key == null ? idempotencyKey : key,
                         "",
                         service.shards().options().timeout());
+    }
+
+    /** Begins to store the call in its shard. */
+    CompletableFuture<Inboxes.Receipt> submit(EntityService service) {
+        ShardId shard = shard(service);
+        return service.stored().submit(shard, command(service, shard), key);
+    }
+
+    private ShardId shard(EntityService service) {
+        return service.shards().layout().locate(shardGroup, to.type(), to.id());
+    }
+
+    private InboxCommand.Enqueue command(EntityService service, ShardId shard) {
+        CallContexts.Values values =
+                context.isEmpty() || !service.shards().awaitLevel2(shard) ? null : new CallContexts.Values(context);
+        return new InboxCommand.Enqueue(
+                "", new InboxCommand.Call(to, method, arguments, List.of(), 0, values), delay, notBefore);
     }
 }

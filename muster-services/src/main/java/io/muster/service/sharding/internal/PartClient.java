@@ -108,8 +108,14 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Writes a command without a token, and does not wait. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(ShardId shard, C command, WriteOptions options) {
+        return submit(shard, command, null, options);
+    }
+
+    /** Like the other {@code submit}, with a context. It needs command level 2. */
+    public CompletableFuture<R> submit(
+            ShardId shard, C command, CallContexts.@Nullable Values context, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());
-        return shards.submit(shard, new ShardCommand.Run(part.name(), 0, part.encode(command)), options)
+        return shards.submit(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options)
                 .thenApply(part::reply);
     }
 

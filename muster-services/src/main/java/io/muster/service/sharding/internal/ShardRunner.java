@@ -56,7 +56,7 @@ final class ShardRunner {
     }
 
     void start() {
-        shards.subscribe(id, this::onNotice, this::onReset);
+        shards.subscribe(this);
         driver.start(this::step);
     }
 
@@ -64,7 +64,12 @@ final class ShardRunner {
         driver.wake();
     }
 
-    private void onNotice(Object notice) {
+    /** Returns whether this node runs the work of the shard. Workers that start later begin with a scan. */
+    boolean isRunning() {
+        return running != null;
+    }
+
+    void onNotice(Object notice) {
         Running now = running;
         if (now == null) {
             return;
@@ -79,7 +84,7 @@ final class ShardRunner {
         }
     }
 
-    private void onReset() {
+    void onReset() {
         Running now = running;
         if (now != null) {
             now.workers().values().forEach(worker -> worker.scans().wake());

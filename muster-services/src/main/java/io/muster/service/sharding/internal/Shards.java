@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +53,7 @@ final class Shards {
     private final Set<ShardId> upgraded = ConcurrentHashMap.newKeySet();
     private final ShardLayout layout;
     private final long maxBytes;
+    private final WriteOptions options;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
     private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
     private final Set<String> verified = ConcurrentHashMap.newKeySet();
@@ -75,6 +75,7 @@ final class Shards {
     Shards(MusterNode node, ShardLayout layout) {
         this.node = node;
         this.layout = layout;
+        this.options = WriteOptions.of(node.config().calls().writeTimeout());
         this.maxBytes =
                 node.config().number(ConfigKeys.named("muster.shard.max-bytes")).orElseThrow();
         this.placed =
@@ -225,7 +226,7 @@ final class Shards {
     }
 
     WriteOptions options() {
-        return WriteOptions.of(node.config().calls().writeTimeout());
+        return options;
     }
 
     <T extends @Nullable Object> T read(ShardId id, Consistency level, Function<ShardState, T> query) {
@@ -253,18 +254,9 @@ final class Shards {
     }
 
     /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */
-    void subscribe(ShardId id, Consumer<Object> onNotice, Runnable onReset) {
-        Replica replica = replica(id);
-        replica.group()
-                .subscribe(
-                        notice -> {
-                            if (notice instanceof ShardState.ForCallers key) {
-                                replica.callers().getOrDefault(key, List.of()).forEach(Wakeup::signal);
-                            } else {
-                                onNotice.accept(notice);
-                            }
-                        },
-                        onReset);
+    void subscribe(ShardRunner runner) {
+        Replica replica = replica(runner.id());
+        replica.group().subscribe(new ShardNotices(replica.callers(), runner));
     }
 
     /** Repeats a local query after each notice for a key, and every second, until it has a result. */

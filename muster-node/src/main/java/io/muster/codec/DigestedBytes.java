@@ -1,0 +1,22 @@
+package io.muster.codec;
+
+/** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
+public abstract class DigestedBytes {
+    /** Shorter values are hashed faster than a shared field is written. */
+    private static final int REMEMBERED_FROM = 64;
+
+    private volatile long digest;
+
+    /** Creates a value whose digest is not known yet. */
+    protected DigestedBytes() {}
+
+    final long digestOf(byte[] encoded) {
+        if (encoded.length < REMEMBERED_FROM) {
+            return Digests.of(encoded);
+        }
+        if (digest == 0) {
+            digest = Digests.of(encoded);
+        }
+        return digest;
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.node.loop;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.node.call.LoopEvent;
+import io.muster.node.divergence.PeerMessage;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.state.ApplyTask;
+import io.muster.raft.Effect;
+import io.muster.raft.Payload;
+import io.muster.wire.Call;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the snapshot transfers and divergence checks of one group between its peers and this node's other threads. */
+@ConfinedTo("loop")
+final class StateTraffic {
+    private final GroupContext group;
+    private final GroupOutlets outlets;
+
+    StateTraffic(GroupContext group, GroupOutlets outlets) {
+        this.group = group;
+        this.outlets = outlets;
+    }
+
+    void onConnected(long peer) {
+        onCheck(peer, null);
+        outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
+    }
+
+    /** Passes a peer's message to the divergence checks. Null stands for a new connection. */
+    void onCheck(long peer, @Nullable Payload payload) {
+        if (group.state().isCompared()) {
+            outlets.applier(group.id()).offer(new ApplyTask.FromPeer(group.id(), group.state(), peer, payload));
+        }
+    }
+
+    void sendCheck(LoopEvent.ToPeer message) {
+        group.node()
+                .send(
+                        message.peer,
+                        new Call.Reply(group.id(), PeerMessage.TOKEN, Call.Reply.APPLIED, 0, message.payload));
+    }
+
+    /**
+     * Serves a snapshot, or answers that there is none. A leader declines a search to save its bandwidth, and is asked
+     * by name if no follower has one. Where replicas differ, only the leader's state may spread.
+     */
+    void onSnapshotRequest(long peer, Call.SnapshotAsk ask, boolean leads, boolean frozen) {
+        boolean declines = leads || group.state().divergence() != null;
+        boolean lacks = group.state().none() || group.state().isDiverged() || frozen;
+        if (lacks || (ask.seeks() && declines)) {
+            group.node().send(peer, Call.SnapshotPiece.gone(ask));
+        } else {
+            outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
+        }
+    }
+
+    /** Starts a transfer. A witness has no state, so it stores only the snapshot's header. */
+    void fetch(Effect.FetchSnapshot fetch) {
+        outlets.snapshotWorker()
+                .offer(
+                        group.state().none()
+                                ? new SnapshotTask.Head(group.id(), fetch.mark())
+                                : SnapshotTask.Offered.of(fetch, group.id(), group.node()));
+    }
+
+    void restore(Effect.Restore restore) {
+        outlets.applier(group.id()).offer(new ApplyTask.Restore(group.id(), group.state(), restore.mark()));
+    }
+}

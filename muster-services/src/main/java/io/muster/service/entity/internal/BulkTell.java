@@ -1,0 +1,93 @@
+package io.muster.service.entity.internal;
+
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.ServiceException;
+import io.muster.service.entity.internal.inbox.Address;
+import io.muster.service.entity.internal.inbox.Inboxes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.WorkflowThread;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores many tells from one thread, a window at a time. Each tell keeps its own entry and idempotency key, so a
+ * repetition may name more or fewer entities. Used for one call.
+ */
+final class BulkTell {
+    /** A shard may pass its limit by one window, because its size is checked before the window is applied. */
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    private final EntityService service;
+    private final Map<Address, CompletableFuture<Inboxes.Receipt>> window = new LinkedHashMap<>();
+    private final List<String> stored = new ArrayList<>();
+    private long bytes;
+    private @Nullable MusterException failure;
+
+    BulkTell(EntityService service) {
+        this.service = service;
+    }
+
+    /** Returns the ids of the messages. */
+    List<String> send(List<StoredTell> tells) {
+        WorkflowThread.forbid("an entity");
+        service.contexts().noteDirectCall("tell");
+        int windowMax = Math.max(1, service.shards().node().config().limits().queue() / 4);
+        for (StoredTell tell : tells) {
+            // Two writes in flight have no order.
+            if (bytes >= WINDOW_BYTES || window.size() >= windowMax || window.containsKey(tell.to())) {
+                awaitWindow();
+            }
+            if (failure != null) {
+                break;
+            }
+            try {
+                window.put(tell.to(), tell.submit(service));
+                bytes += Inboxes.MESSAGE_BYTES + tell.arguments().size();
+            } catch (MusterException e) {
+                failure = e;
+            }
+        }
+        awaitWindow();
+        if (failure != null) {
+            throw stored.isEmpty()
+                    ? failure
+                    : unknown(stored.size() + " of " + tells.size() + " tells are stored, and one failed with "
+                            + failure.getMessage());
+        }
+        return List.copyOf(stored);
+    }
+
+    private void awaitWindow() {
+        Host host = service.shards().node().host();
+        CompletableFuture<?> all = CompletableFuture.allOf(window.values().toArray(CompletableFuture<?>[]::new));
+        try {
+            if (!Waits.done(host, all, service.shards().options().timeout().plus(Driver.IDLE))) {
+                throw unknown("some tells have no outcome");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unknown("the sender of many tells was interrupted");
+        }
+        for (CompletableFuture<Inboxes.Receipt> receipt : window.values()) {
+            try {
+                stored.add(Waits.result(receipt).id());
+            } catch (MusterException e) {
+                failure = failure == null || e.outcome() == Outcome.UNKNOWN ? e : failure;
+            }
+        }
+        window.clear();
+        bytes = 0;
+    }
+
+    private static ServiceException unknown(String text) {
+        return new ServiceException(
+                "MUSTER-0859", ServiceException.Reason.UNKNOWN, text + ": repeat the call only with the same key");
+    }
+}
