@@ -439,6 +439,11 @@ public final class Sim implements AutoCloseable {
         return world.trace().hash();
     }
 
+    /** {@return the number of frames that all nodes have sent so far} */
+    public long framesSent() {
+        return world.network().framesSent();
+    }
+
     private void guarded(Runnable work) {
         try {
             work.run();
