@@ -14,6 +14,7 @@
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
 #   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
+# The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -22,11 +23,10 @@ JAVA_HOME=$(find_jdk)
 [ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
-modules=(-Pbench -pl muster-bench -am)
+modules=(-Pbench,quick -pl muster-bench -am)
 if [ "${1:-}" = workflows ]; then modules+=(-Pdbos); fi
 if [ "${1:-}" = jobs ]; then modules+=(-Pdb-scheduler); fi
-mvn --batch-mode --quiet -DskipTests "${modules[@]}" compile
-mvn --batch-mode --quiet "${modules[@]}" dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >/dev/null
+mvn --batch-mode --quiet "${modules[@]}" dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >&2
 classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
 if [ "${1:-}" = simulator ]; then
     # Pre-touch the heap so that page faults are not counted as simulator time.
@@ -53,5 +53,11 @@ case "${1:-peers}" in
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac
+cat >"$here/target/logging.properties" <<PROPERTIES
+handlers=java.util.logging.FileHandler
+java.util.logging.FileHandler.pattern=$here/target/bench.log
+java.util.logging.FileHandler.formatter=java.util.logging.SimpleFormatter
+PROPERTIES
 # shellcheck disable=SC2086 # The flags are several words.
-exec "$JAVA_HOME/bin/java" $flags -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"
+exec "$JAVA_HOME/bin/java" $flags -Djava.util.logging.config.file="$here/target/logging.properties" -Dorg.jboss.logging.provider=jdk \
+    -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"

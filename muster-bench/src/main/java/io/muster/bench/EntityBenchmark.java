@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class EntityBenchmark {
     private static final int CALLERS = 256;
-    private static final double TARGET = 0.3;
+    
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The entity: a saved sum. */
@@ -89,20 +89,20 @@ public final class EntityBenchmark {
      *
      * @param arguments as described for the class
      */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws Exception {
         if (arguments.length < 1 || !Stream.of(arguments).skip(1).allMatch(number -> number.matches("[1-9]\\d{0,3}"))) {
             System.err.println("usage: EntityBenchmark DIRECTORY [ROUNDS [SECONDS]]");
             System.exit(2);
         }
         Path root = Path.of(arguments[0], "entities-" + System.currentTimeMillis());
-        int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 7;
+        int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
         Duration length = Duration.ofSeconds(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3);
         try (BeanCluster cluster = new BeanCluster(root, Plain.class, SumEntity.class, Client.class)) {
             compare(cluster.all(Client.class), cluster.all(Plain.class), rounds, length);
         }
     }
 
-    private static void compare(List<Client> clients, List<Plain> beans, int rounds, Duration length) {
+    private static void compare(List<Client> clients, List<Plain> beans, int rounds, Duration length) throws Exception {
         // In both cases the callers are spread over the nodes, as behind a load balancer.
         IntFunction<Runnable> entity = caller -> {
             Sum sum = clients.get(caller % 3)
@@ -117,9 +117,7 @@ public final class EntityBenchmark {
             String id = "sum-" + caller;
             return () -> bean.add(id, 1);
         };
-        // The warm-up also outlasts the balancing of the shards.
-        load(entity, Duration.ofSeconds(20));
-        load(plain, Duration.ofSeconds(5));
+        Rounds.warmUp("the bean", () -> load(plain, Duration.ofSeconds(1))); Rounds.warmUp("the entities", () -> load(entity, Duration.ofSeconds(1)));
         List<Double> ratios = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             boolean entityFirst = round % 2 == 0;
@@ -136,9 +134,7 @@ public final class EntityBenchmark {
                     writes,
                     ratios.getLast());
         }
-        ratios.sort(null);
-        System.out.printf(
-                Locale.ROOT, "median persisted / bean = %.3f, target %.2f%n", ratios.get((rounds - 1) / 2), TARGET);
+        System.out.println("persisted calls / bean writes: " + Rounds.summary(ratios));
     }
 
     private static long load(IntFunction<Runnable> callers, Duration length) {

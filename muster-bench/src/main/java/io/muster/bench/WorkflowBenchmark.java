@@ -37,7 +37,7 @@ final class WorkflowBenchmark {
 
     private record Sample(double perSecond, double medianMillis) {}
 
-    private record Cost(long bytes, double microsPerStep) {}
+    private record Cost(long bytes, List<Double> microsPerStep) {}
 
     private WorkflowBenchmark(int rounds, Duration length) {
         this.rounds = rounds;
@@ -51,21 +51,17 @@ final class WorkflowBenchmark {
             System.exit(2);
         }
         var benchmark = new WorkflowBenchmark(
-                arguments.length > 1 ? Integer.parseInt(arguments[1]) : 7,
+                arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5,
                 Duration.ofSeconds(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3));
         try (var muster = new MusterWorkflows(Path.of(arguments[0], "workflows-" + System.currentTimeMillis()))) {
             try (WorkflowRunner peer = other.call()) {
-                // From 2 seconds on, the warm-up also outlasts the balancing of the shards.
-                benchmark.load(muster, CONCURRENT, benchmark.length.multipliedBy(7));
-                benchmark.load(peer, CONCURRENT, benchmark.length.multipliedBy(7));
-                benchmark.compare(muster, peer, CONCURRENT, "target: at least 3 times the workflows/s");
-                benchmark.compare(muster, peer, 1, "target: a lower latency");
-            }
+                for (WorkflowRunner engine : List.of(peer, muster)) { Rounds.warmUp(engine.name(), () -> benchmark.load(engine, CONCURRENT, Duration.ofSeconds(1)).perSecond()); }
+benchmark.compare(muster, peer, CONCURRENT); benchmark.compare(muster, peer, 1); }
             benchmark.scale(muster);
         }
     }
 
-    private void compare(WorkflowRunner muster, WorkflowRunner peer, int callers, String target)
+    private void compare(WorkflowRunner muster, WorkflowRunner peer, int callers)
             throws InterruptedException, ExecutionException {
         List<Double> rates = new ArrayList<>();
         List<Double> latencies = new ArrayList<>();
@@ -87,13 +83,11 @@ final class WorkflowBenchmark {
         }
         System.out.printf(
                 Locale.ROOT,
-                "%d concurrent, median %s / %s: workflows/s %.2f, latency %.2f (%s)%n",
+                "%d concurrent, median %s / %s: workflows/s %s, latency %s%n",
                 callers,
                 muster.name(),
                 peer.name(),
-                median(rates),
-                median(latencies),
-                target);
+                Rounds.summary(rates), Rounds.summary(latencies));
     }
 
     private static String describe(WorkflowRunner engine, Sample sample) {
@@ -112,9 +106,9 @@ final class WorkflowBenchmark {
         Cost large = cost(muster, 10 * few, base);
         System.out.printf(
                 Locale.ROOT,
-                "ten times the open workflows: heap %.2f (target: at most 10), time per step %.2f (target: 1)%n",
+                "ten times the open workflows: heap %.2f, time per step %s%n",
                 (double) large.bytes() / small.bytes(),
-                large.microsPerStep() / small.microsPerStep());
+                Rounds.summary(large.microsPerStep().stream().map(micros -> micros / median(small.microsPerStep())).toList()));
     }
 
     private Cost cost(MusterWorkflows muster, long count, long base) throws InterruptedException, ExecutionException {
@@ -127,13 +121,12 @@ final class WorkflowBenchmark {
         });
         open = count;
         long bytes = settledHeap(muster) - base;
-        double micros = load(muster, 1, length).medianMillis() * 1000 / WorkflowRunner.STEPS;
+        List<Double> micros = new ArrayList<>(); for (int round = 0; round < rounds; round++) { micros.add(load(muster, 1, length).medianMillis() * 1000 / WorkflowRunner.STEPS); }
         System.out.printf(
                 Locale.ROOT,
-                "%d open: %.1f MB more heap on three nodes together, %.0f us per step%n",
+                "%d open: %.1f MB more heap on three nodes together, %s us per step%n",
                 count,
-                bytes / 1e6,
-                micros);
+                bytes / 1e6, Rounds.summary(micros));
         return new Cost(bytes, micros);
     }
 

@@ -36,7 +36,7 @@ final class BarChart {
                         LEFT,
                         y - 11,
                         length,
-                        entrant == Entrant.MUSTER ? "#1f6feb" : "#9aa4af"));
+                        entrant.isPeer() ? "#9aa4af" : "#1f6feb"));
                 body.append(text(LEFT + length + 6, y, "", String.format(Locale.ROOT, "%,.0f", value)));
             }
         }

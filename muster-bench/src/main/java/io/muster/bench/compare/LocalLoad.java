@@ -1,5 +1,6 @@
 package io.muster.bench.compare;
 
+import java.time.Instant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +47,10 @@ final class LocalLoad {
             Thread.sleep(warmUp);
             long before = calls.sum();
             long start = System.nanoTime();
-            Thread.sleep(length);
+            List<Long> series = series(calls, length);
             long measured = calls.sum() - before;
             long nanos = System.nanoTime() - start;
-            stop.set(true);
+            stop.set(true); System.err.println(Instant.now() + " " + scenario.key() + ", calls in each second: " + series);
             try {
                 for (Future<?> caller : callers) {
                     caller.get(Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -61,7 +62,13 @@ final class LocalLoad {
         }
     }
 
-    /** Measures latency from the planned start of each write, so that a stall also counts for the writes it delays. */
+    /** Waits, and returns the calls of each second. The node's log keeps them, to explain a slow round. */
+private static List<Long> series(LongAdder calls, Duration length) throws InterruptedException {
+ List<Long> series = new ArrayList<>();
+ for (long left = length.toMillis(); left > 0; left -= 1000) { long before = calls.sum(); Thread.sleep(Math.min(left, 1000)); series.add(calls.sum() - before); }
+ return series; }
+
+/** Measures latency from the planned start of each write, so that a stall also counts for the writes it delays. */
     static Sample openLoop(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {
         Histogram latencies = new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
         SplittableRandom random = new SplittableRandom(SEED);

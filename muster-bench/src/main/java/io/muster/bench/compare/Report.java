@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 final class Report {
     static final String SAMPLES = "samples.csv";
 
-    private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
+    private static final List<Entrant> CHARTED = List.of(Entrant.BEAN, Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
+private static final List<Entrant> COLUMNS = List.of(Entrant.MUSTER, Entrant.JGROUPS, Entrant.JRAFT, Entrant.AERON);
 
     private final Results results;
     private final StringBuilder text = new StringBuilder();
@@ -26,8 +27,7 @@ final class Report {
         Report report = new Report(results);
         report.text.append("    ").append(command.strip()).append("\n\n").append(machine(directory));
         report.text.append(" Medians of ").append(results.rounds()).append(" rounds.\n");
-        report.throughput();
-        report.references();
+        report.bean(); report.throughput(); report.floor();
         report.latency();
         Files.writeString(directory.resolve("comparison.md"), report.text);
         List<Scenario> closed =
@@ -35,11 +35,7 @@ final class Report {
         Files.writeString(
                 directory.resolve("writes.svg"),
                 BarChart.draw(
-                        "Durable writes per second",
-                        results,
-                        COLUMNS,
-                        closed.stream()
-                                .filter(each ->
+                        "Durable writes per second", results, CHARTED, closed.stream().filter(each ->
                                         !each.reads() && each.bytes() == 16 && each.origin() == Scenario.Origin.LEADER)
                                 .toList()));
         Files.writeString(
@@ -87,17 +83,17 @@ final class Report {
         });
     }
 
-    private void references() {
-        head(List.of("Calls per second", "Floor", "Muster / floor", "Bean", "Bean / plain API"));
-        closedLoops()
-                .filter(Entrant.FLOOR::supports)
-                .forEach(scenario -> row(List.of(
-                        scenario.title(),
-                        number(results.values(Entrant.FLOOR, scenario, Sample::perSecond)),
-                        ratio(results.ratios(Entrant.MUSTER, scenario, Entrant.FLOOR::equals)),
-                        number(results.values(Entrant.BEAN, scenario, Sample::perSecond)),
-                        ratio(results.ratios(Entrant.BEAN, scenario, Entrant.MUSTER::equals)))));
-    }
+    private Stream<Scenario> measured(Entrant entrant) { return closedLoops().filter(each -> results.entrants(each).contains(entrant)); }
+
+private void bean() {
+ head(List.of("Calls per second", "Bean", "Bean / best peer", "Bean / plain API"));
+ measured(Entrant.BEAN).forEach(scenario -> row(List.of(scenario.title(), number(results.values(Entrant.BEAN, scenario, Sample::perSecond)), ratio(results.ratios(Entrant.BEAN, scenario, Entrant::isPeer)), ratio(results.ratios(Entrant.BEAN, scenario, Entrant.MUSTER::equals)))));
+}
+
+private void floor() {
+ head(List.of("Calls per second", "Floor", "Muster / floor"));
+ measured(Entrant.FLOOR).forEach(scenario -> row(List.of(scenario.title(), number(results.values(Entrant.FLOOR, scenario, Sample::perSecond)), ratio(results.ratios(Entrant.MUSTER, scenario, Entrant.FLOOR::equals)))));
+}
 
     private void latency() {
         for (Scenario scenario : Scenario.ALL) {
@@ -136,9 +132,9 @@ final class Report {
                 ? "-"
                 : String.format(
                         Locale.ROOT,
-                        "%.2f (%.2f to %.2f)",
+                        "%.2f (%.2f to %.2f)%s",
                         series.median(),
                         series.values().getFirst(),
-                        series.values().getLast());
+                        series.values().getLast(), series.values().getFirst() <= 1 && series.values().getLast() >= 1 ? ", level" : "");
     }
 }
