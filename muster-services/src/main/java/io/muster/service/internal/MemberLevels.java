@@ -40,7 +40,7 @@ public final class MemberLevels {
     }
 
     /** Returns a member that has not confirmed a level, which may be below that of this build. */
-    Optional<String> unconfirmed(List<Member> members, int needed) {
+    public Optional<String> unconfirmed(List<Member> members, int needed) {
         List<String> others = members.stream()
                 .filter(member ->
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
