@@ -2,14 +2,17 @@ package io.muster.mvstore;
 
 import io.muster.spi.BlobStore;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.type.LongDataType;
 
 /**
  * A {@link BlobStore} in one MVStore file, with a map for each group. Ids grow, so writes append. All access is under
@@ -24,9 +27,18 @@ final class MvBlobs implements BlobStore {
 
     private static final int FILL_PERCENT = 50;
 
+    /** Only a complete, forced file has this name. Older releases delete it like any other. */
+    private static final String KEPT = "blobs-kept.mv";
+
+    private static final String DIGESTS = "digests/";
+    private static final System.Logger LOG = System.getLogger("io.muster.mvstore");
+
+    /** The values and their digests by id, and by digest the ids of an earlier process. */
+    private record Group(MVMap<Long, byte[]> values, MVMap<Long, Long> digests, Map<Long, Long> unclaimed) {}
+
     private final Path file;
     private final MVStore store;
-    private final Map<String, MVMap<Long, byte[]>> maps = new HashMap<>();
+    private final Map<String, Group> groups = new HashMap<>();
     private long lastId;
     private int frees;
 
@@ -46,18 +58,71 @@ final class MvBlobs implements BlobStore {
 
     /** Each file has a new name, because a node that restarts in the same JVM may not have closed the old one yet. */
     static MvBlobs open(Path directory) {
-        try (DirectoryStream<Path> stale = Files.newDirectoryStream(directory, "blobs-*.mv")) {
-            for (Path old : stale) {
-                Files.deleteIfExists(old);
+        try {
+            Path file = Files.createTempFile(directory, "blobs-", ".mv");
+            if (Files.exists(directory.resolve(KEPT))) {
+                Files.move(directory.resolve(KEPT), file, StandardCopyOption.REPLACE_EXISTING);
             }
-            return new MvBlobs(Files.createTempFile(directory, "blobs-", ".mv"));
+            try (DirectoryStream<Path> stale = Files.newDirectoryStream(directory, "blobs-*.mv")) {
+                for (Path old : stale) {
+                    if (!old.getFileName().equals(file.getFileName())) {
+                        Files.deleteIfExists(old);
+                    }
+                }
+            }
+            try {
+                return new MvBlobs(file);
+            } catch (RuntimeException damaged) {
+                LOG.log(System.Logger.Level.DEBUG, "the store of closed workflows is built again", damaged);
+                Files.delete(file);
+                return new MvBlobs(file);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the store of closed workflows in " + directory, e);
         }
     }
 
     private MVMap<Long, byte[]> map(String group) {
-        return maps.computeIfAbsent(group, name -> store.openMap(name, MvFile.BY_NUMBER));
+        return group(group).values();
+    }
+
+    private Group group(String name) {
+        return groups.computeIfAbsent(name, this::load);
+    }
+
+    private Group load(String name) {
+        var numbers =
+                new MVMap.Builder<Long, Long>().keyType(LongDataType.INSTANCE).valueType(LongDataType.INSTANCE);
+        Group group = new Group(
+                store.openMap(name, MvFile.BY_NUMBER), store.openMap(DIGESTS + name, numbers), new HashMap<>());
+        group.digests().forEach((id, digest) -> {
+            if (group.unclaimed().putIfAbsent(digest, id) != null) {
+                group.values().remove(id);
+                group.digests().remove(id);
+            }
+        });
+        lastId = group.values().isEmpty()
+                ? lastId
+                : Math.max(lastId, group.values().lastKey());
+        return group;
+    }
+
+    @Override
+    public synchronized long putOrClaim(String group, long digest, byte[] value) {
+        Long kept = group(group).unclaimed().remove(digest);
+        if (kept != null) {
+            return kept;
+        }
+        long id = put(group, value);
+        group(group).digests().put(id, digest);
+        return id;
+    }
+
+    @Override
+    public synchronized void freeUnclaimed(String name) {
+        Group group = group(name);
+        groups.put(name, new Group(group.values(), group.digests(), new HashMap<>()));
+        group.unclaimed().values().stream().sorted().forEach(id -> free(name, id));
     }
 
     @Override
@@ -79,6 +144,7 @@ final class MvBlobs implements BlobStore {
     @Override
     public synchronized void free(String group, long id) {
         map(group).remove(id);
+        group(group).digests().remove(id);
         frees++;
         saveIfDue();
     }
@@ -98,6 +164,28 @@ final class MvBlobs implements BlobStore {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    @Override
+    public synchronized void closeForReuse() {
+        try {
+            for (String name : store.getMapNames()) {
+                if (!name.startsWith(DIGESTS) && !groups.containsKey(name)) {
+                    Group unused = load(name);
+                    store.removeMap(unused.values());
+                    store.removeMap(unused.digests());
+                }
+            }
+            store.commit();
+            store.close();
+            try (RandomAccessFile written = new RandomAccessFile(file.toFile(), "r")) {
+                written.getFD().sync();
+            }
+            Files.move(file, file.resolveSibling(KEPT), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException | RuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "the next start builds the store of closed workflows again", e);
+            close();
         }
     }
 

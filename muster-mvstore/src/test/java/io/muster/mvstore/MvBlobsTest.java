@@ -47,4 +47,33 @@ class MvBlobsTest {
         }
         assertEquals(0, directory.toFile().list().length);
     }
+
+    @Test
+    void anOrderlyCloseKeepsTheValuesThatTheNextProcessClaims(@TempDir Path directory) {
+        BlobStore first = new MvBlobProvider().open(directory);
+        long claimed = first.putOrClaim("g", 11, value(1));
+        long unclaimed = first.putOrClaim("g", 22, value(2));
+        long moved = first.putOrClaim("moved", 11, value(3));
+        first.closeForReuse();
+
+        BlobStore second = new MvBlobProvider().open(directory);
+        assertEquals(claimed, second.putOrClaim("g", 11, value(1)));
+        assertTrue(second.putOrClaim("g", 11, value(1)) > unclaimed, "a value is claimed once");
+        second.freeUnclaimed("g");
+        assertThrows(IllegalStateException.class, () -> second.get("g", unclaimed));
+        second.closeForReuse();
+
+        try (BlobStore third = new MvBlobProvider().open(directory)) {
+            assertArrayEquals(value(1), third.get("g", third.putOrClaim("g", 11, new byte[0])));
+            assertThrows(IllegalStateException.class, () -> third.get("moved", moved));
+        }
+    }
+
+    @Test
+    void anUnreadableFileIsReplaced(@TempDir Path directory) throws IOException {
+        Files.write(directory.resolve("blobs-kept.mv"), value(9));
+        try (BlobStore blobs = new MvBlobProvider().open(directory)) {
+            assertArrayEquals(value(1), blobs.get("g", blobs.putOrClaim("g", 11, value(1))));
+        }
+    }
 }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 
 /**
  * Holds values of a node's replicated state on disk, so that they need no heap. It is a cache of the log and the
- * snapshots: it need not survive a crash, and is empty after each start. Implementations are thread-safe, and an
+ * snapshots: it need not survive a crash, and no id is valid after a restart. Implementations are thread-safe, and an
  * interrupt does not disturb them. A failure is an unchecked exception.
  */
 public interface BlobStore extends AutoCloseable {
@@ -14,7 +14,7 @@ public interface BlobStore extends AutoCloseable {
         String name();
 
         /**
-         * Opens an empty store, and deletes any that an earlier process has left.
+         * Opens a store, and deletes any that an earlier process has left without {@link BlobStore#closeForReuse}.
          *
          * @param directory the node's data directory, which is locked
          * @return the store
@@ -30,6 +30,30 @@ public interface BlobStore extends AutoCloseable {
      * @return an id that no other value of the group has had
      */
     long put(String group, byte[] value);
+
+    /**
+     * Stores a value, unless an earlier process has left it and no call has claimed it yet.
+     *
+     * @param group the group that it belongs to
+     * @param digest a hash that identifies the value
+     * @param value the bytes, which the caller does not change afterwards
+     * @return an id that no other value of the group has
+     */
+    default long putOrClaim(String group, long digest, byte[] value) {
+        return put(group, value);
+    }
+
+    /**
+     * Removes the values of an earlier process that have not been claimed.
+     *
+     * @param group their group
+     */
+    default void freeUnclaimed(String group) {}
+
+    /** Closes the store, and may keep its values for the next process. */
+    default void closeForReuse() {
+        close();
+    }
 
     /**
      * Reads a value.

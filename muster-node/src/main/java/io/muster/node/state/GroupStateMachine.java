@@ -489,4 +489,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
         notices.reset(applied);
     }
+
+    /** Returns whether the group is a shard of entities and workflows. */
+    boolean isShard() {
+        return group.startsWith("muster-shard-");
+    }
 }

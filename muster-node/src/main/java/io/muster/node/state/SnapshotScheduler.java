@@ -160,6 +160,10 @@ public final class SnapshotScheduler {
         if (due.forced && due.entries > 0) {
             return true;
         }
+        // A shard grows with its closed workflows, so a fixed spacing would make the bytes written quadratic.
+        if (due.progress.size > RATIO_BYTES_MIN && due.bytes < due.progress.size / 2 && due.state.isShard()) {
+            return false;
+        }
         boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
         return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
     }

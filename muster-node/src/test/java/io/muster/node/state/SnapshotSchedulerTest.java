@@ -18,6 +18,7 @@ import io.muster.raft.Payload;
 import io.muster.snapshot.SnapshotStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -131,6 +132,22 @@ class SnapshotSchedulerTest {
         assertEquals(List.of(), tasks());
         logged++;
         scheduler.look(0);
+        assertEquals(1, tasks().size());
+    }
+
+    @Test
+    void aLargeShardWaitsForALogOfHalfItsSize() {
+        GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
+        write(shard, 1_000);
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).due;
+        due.size = 20 * BYTES;
+        due.end();
+        write(shard, 2_000);
+        assertEquals(List.of(), tasks());
+
+        Entry entry = new Entry(shard.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY);
+        int count = (int) (10 * BYTES / Entry.bytes(List.of(entry)));
+        scheduler.applied(new ApplyTask.Entries(1, shard, Collections.nCopies(count, entry), new Waiter[count]), now);
         assertEquals(1, tasks().size());
     }
 }

@@ -144,8 +144,9 @@ final class ClosedRuns extends Rows {
 
     /** The store has no checksums, and a damaged value must reach neither a caller nor a snapshot. */
     private Row row(Entry entry) {
-        Bytes body =
-                entry.body() != null ? entry.body() : Bytes.of(store.blobs().get(group, entry.blob()));
+        Bytes body = entry.body() != null
+                ? entry.body()
+                : Bytes.of(store.<byte[]>call(blobs -> blobs.get(group, entry.blob())));
         Row row = new Row(
                 entry.key(),
                 entry.state(),
@@ -156,6 +157,7 @@ final class ClosedRuns extends Rows {
                         ? new Listing(entry.item().started(), entry.item().attributes())
                         : null);
         if (entry.body() == null && ROWS.digest(row) != entry.digest()) {
+            store.distrust();
             throw new IllegalStateException("the store has a damaged copy of workflow " + entry.key()
                     + ": check the disk, and restart the node, which builds the store again");
         }
@@ -187,15 +189,19 @@ final class ClosedRuns extends Rows {
         freeUnneeded();
         RunKey key = new RunKey(row.key().type().intern(), row.key().key());
         boolean onDisk = store.onDisk();
+        long rowDigest = ROWS.digest(row);
         Entry entry = new Entry(
                 key,
                 row.state(),
                 row.expires(),
                 row.journal(),
-                ROWS.digest(row),
+                rowDigest,
                 row.body().size(),
                 onDisk ? null : row.body(),
-                onDisk ? store.blobs().put(group, row.body().array()) : 0,
+                onDisk
+                        ? store.<Long>call(blobs ->
+                                blobs.putOrClaim(group, rowDigest, row.body().array()))
+                        : 0,
                 new SearchIndex.Item(
                         listing.started(),
                         key,
@@ -236,7 +242,7 @@ final class ClosedRuns extends Rows {
 
     private void freeUnneeded() {
         while (!unfreed.isEmpty() && !captured()) {
-            store.blobs().free(group, unfreed.removeFirst());
+            store.run(blobs -> blobs.free(group, unfreed.removeFirst()));
         }
     }
 
@@ -300,6 +306,9 @@ final class ClosedRuns extends Rows {
     /** The order of expiry is nearly that of the blobs, so the store is read sequentially. */
     @Override
     protected Consumer<Packer> freeze() {
+        if (store.onDisk()) {
+            store.run(blobs -> blobs.freeUnclaimed(group));
+        }
         Capture capture = new Capture();
         capture.entries = all();
         captured();

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Where this node keeps closed executions: on the heap, or in a {@link BlobStore}. This class is thread-safe. */
@@ -26,6 +28,7 @@ public final class ClosedStore {
     private final Optional<Long> allowance;
     private @Nullable BlobStore blobs;
     private boolean closed;
+    private volatile boolean suspect;
 
     /** Creates a store that uses the heap. */
     ClosedStore() {
@@ -70,8 +73,29 @@ public final class ClosedStore {
         return allowance;
     }
 
+    /** Runs an operation. After a failure the store is not kept, so that a restart repairs it. */
+    <T> T call(Function<BlobStore, T> operation) {
+        try {
+            return operation.apply(blobs());
+        } catch (RuntimeException e) {
+            distrust();
+            throw e;
+        }
+    }
+
+    void run(Consumer<BlobStore> operation) {
+        var unused = call(opened -> {
+            operation.accept(opened);
+            return true;
+        });
+    }
+
+    void distrust() {
+        suspect = true;
+    }
+
     /** Opens the store at its first use, when the node has locked its directory. */
-    synchronized BlobStore blobs() {
+    private synchronized BlobStore blobs() {
         if (closed) {
             throw new IllegalStateException("the store of closed workflows was closed with its node");
         }
@@ -107,8 +131,11 @@ public final class ClosedStore {
 
     private synchronized void close() {
         closed = true;
-        if (blobs != null) {
+        if (blobs != null && suspect) {
             blobs.close();
+        } else if (blobs != null) {
+            blobs.closeForReuse();
         }
+        blobs = null;
     }
 }
