@@ -66,4 +66,11 @@ public @interface Activity {
     /** {@return the queue in which each attempt holds a slot; by default there is none} */
     @Nonbinding
     String queue() default "";
+
+    /**
+     * {@return whether the method has no effect, so that the workflow may continue before its result has committed}
+     * After a crash, several finished pure steps may run again.
+     */
+    @Nonbinding
+    boolean pure() default false;
 }

@@ -26,7 +26,8 @@ final class AttemptOptions {
                         declared.noRetryOn(),
                         declared.totalTimeout(),
                         inspection),
-                queue(declared.queue(), inspection));
+                queue(declared.queue(), inspection),
+                declared.pure());
     }
 
     static ActivityOptions of(Job declared, Inspection inspection) {

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Activity;
 import io.muster.cdi.Workflow;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 @MusterTest(
         nodes = 1,
-        beans = {ActivityJournalTest.Shipment.class, ActivityJournalTest.Labels.class},
+        beans = {ActivityJournalTest.Shipment.class, ActivityJournalTest.Quote.class, ActivityJournalTest.Labels.class},
         config = "muster.shards=1")
 class ActivityJournalTest {
     @ApplicationScoped
@@ -26,6 +27,11 @@ class ActivityJournalTest {
         @Activity
         int print() {
             return ++printed;
+        }
+
+        @Activity(pure = true)
+        int price(int grams) {
+            return 2 * grams;
         }
     }
 
@@ -41,6 +47,28 @@ class ActivityJournalTest {
             wf.sleep(Duration.ofSeconds(5));
             return label;
         }
+    }
+
+    @Workflow
+    static class Quote implements WorkflowCode<Integer, Boolean> {
+        @Inject
+        Labels labels;
+
+        @Override
+        public Boolean run(Integer grams, WorkflowContext wf) {
+            var before = wf.now();
+            return labels.price(labels.price(grams)) == 4 * grams && wf.now().equals(before);
+        }
+    }
+
+    @Test
+    void aPureActivityContinuesWithoutTheTimeOfAnEntry(Sim sim) throws Exception {
+        Workflows workflows = sim.bean("n1", Workflows.class);
+        workflows.start(Quote.class, "first use", 1);
+        sim.advance(Duration.ofSeconds(2));
+        assertTrue(workflows.execute(Quote.class, "q", 5, Duration.ofSeconds(10)));
+        var node = sim.bean("n1", ServiceRuntime.class).services().node();
+        assertEquals(3, node.metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
     }
 
     @Test

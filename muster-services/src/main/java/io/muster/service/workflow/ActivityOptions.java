@@ -16,9 +16,17 @@ import java.util.Objects;
  * @param sql whether its SQL commits together with its outcome
  * @param limits further bounds on the retries
  * @param queue the queue in which each attempt holds a slot, or the empty string
+ * @param pure whether it has no effect, so that the workflow may continue before its result has committed
  */
 public record ActivityOptions(
-        int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql, Limits limits, String queue) {
+        int retries,
+        Backoff backoff,
+        Duration delay,
+        Duration timeout,
+        boolean sql,
+        Limits limits,
+        String queue,
+        boolean pure) {
     /** No retries, an exponential back-off from 1 second, a timeout of 5 minutes, and no SQL. */
     public static final ActivityOptions DEFAULT =
             new ActivityOptions(0, Backoff.EXPONENTIAL, Duration.ofSeconds(1), Duration.ofMinutes(5), false);
@@ -70,6 +78,22 @@ public record ActivityOptions(
     }
 
     /**
+     * Creates the options of an activity that is not pure.
+     *
+     * @param retries the further attempts after a failed one
+     * @param backoff how the delay grows
+     * @param delay the delay before the first retry
+     * @param timeout the time after which an attempt is interrupted and fails
+     * @param sql whether its SQL commits together with its outcome
+     * @param limits further bounds on the retries
+     * @param queue the queue in which each attempt holds a slot, or the empty string
+     */
+    public ActivityOptions(
+            int retries, Backoff backoff, Duration delay, Duration timeout, boolean sql, Limits limits, String queue) {
+        this(retries, backoff, delay, timeout, sql, limits, queue, false);
+    }
+
+    /**
      * Checks the values.
      *
      * @throws IllegalArgumentException if one is out of range
@@ -79,6 +103,9 @@ public record ActivityOptions(
         Objects.requireNonNull(limits, "limits");
         if (!queue.isEmpty()) {
             Names.checkQueue(queue);
+        }
+        if (pure && sql) {
+            throw new IllegalArgumentException("pure and sql are both set, but SQL is an effect: remove one of them");
         }
         Duration longest = Duration.ofDays(24);
         if (retries < 0) {
@@ -98,7 +125,7 @@ public record ActivityOptions(
      * @param value the further attempts after a failed one
      */
     public ActivityOptions withRetries(int value) {
-        return new ActivityOptions(value, backoff, delay, timeout, sql, limits, queue);
+        return new ActivityOptions(value, backoff, delay, timeout, sql, limits, queue, pure);
     }
 
     /**
@@ -108,7 +135,7 @@ public record ActivityOptions(
      * @param first the delay before the first retry
      */
     public ActivityOptions withBackoff(Backoff growth, Duration first) {
-        return new ActivityOptions(retries, growth, first, timeout, sql, limits, queue);
+        return new ActivityOptions(retries, growth, first, timeout, sql, limits, queue, pure);
     }
 
     /**
@@ -117,7 +144,7 @@ public record ActivityOptions(
      * @param value the limit of one attempt
      */
     public ActivityOptions withTimeout(Duration value) {
-        return new ActivityOptions(retries, backoff, delay, value, sql, limits, queue);
+        return new ActivityOptions(retries, backoff, delay, value, sql, limits, queue, pure);
     }
 
     /**
@@ -126,7 +153,7 @@ public record ActivityOptions(
      * @param value whether the activity uses {@link ActivityContext#connection}
      */
     public ActivityOptions withSql(boolean value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, value, limits, queue);
+        return new ActivityOptions(retries, backoff, delay, timeout, value, limits, queue, pure);
     }
 
     /**
@@ -173,10 +200,19 @@ public record ActivityOptions(
      * @param value the queue in which each attempt holds a slot, or the empty string
      */
     public ActivityOptions withQueue(String value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, sql, limits, value);
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, limits, value, pure);
+    }
+
+    /**
+     * {@return a copy that is pure or not} After a crash, several finished pure steps may run again.
+     *
+     * @param value whether it has no effect, so that the workflow may continue before its result has committed
+     */
+    public ActivityOptions withPure(boolean value) {
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, limits, queue, value);
     }
 
     private ActivityOptions with(Limits value) {
-        return new ActivityOptions(retries, backoff, delay, timeout, sql, value, queue);
+        return new ActivityOptions(retries, backoff, delay, timeout, sql, value, queue, pure);
     }
 }

@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
-    /** The newest command level of the shards and their parts. */
+    /** The command level that the shards reach by themselves. */
     static final int LEVEL = 2;
+
+    /** The level that a shard reaches when a part asks for it, so the older release can read its data until then. */
+    static final int NEWEST_LEVEL = 3;
 
     /** Leaves room for a billion numbers in each second between two recoveries. */
     private static final int NUMBER_BITS = 30;
@@ -70,14 +73,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public int level() {
-        return LEVEL;
+        return NEWEST_LEVEL;
     }
 
     /** A part's command is sent only after the shard has reached its level, so it is never withheld. */
     @Override
     public int level(ShardCommand command) {
         return switch (command) {
-            case ShardCommand.Upgrade upgrade -> LEVEL;
+            case ShardCommand.Upgrade upgrade -> upgrade.level();
             case ShardCommand.Run run when run.context() != null -> 2;
             case ShardCommand.RelayPiece piece -> 2;
             case ShardCommand.SetKeyWindow window -> 2;

@@ -27,7 +27,7 @@ final class ShardUpgrader {
 
     ShardUpgrader(Shards shards) {
         this.shards = shards;
-        this.levels = new MemberLevels(shards.node(), "shard", ShardState.LEVEL);
+        this.levels = new MemberLevels(shards.node(), "shard", ShardState.NEWEST_LEVEL);
         this.warnAt = Waits.deadline(shards.node().host(), WARN_AFTER);
     }
 
@@ -36,9 +36,16 @@ final class ShardUpgrader {
         if (tenure.level() < ShardState.LEVEL) {
             if (shards.local(tenure.id(), ShardState::currentLevel) < ShardState.LEVEL
                     && (excludesOldMembers(tenure) || allConfirm())) {
-                upgrade(tenure.id());
+                upgrade(tenure.id(), ShardState.LEVEL);
             }
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
+        }
+        if (tenure.wantsNewestLevel() && tenure.level() == ShardState.LEVEL) {
+            List<Member> members = shards.node().glance(shards.clusterGroup()).members();
+            if (!members.isEmpty() && levels.unconfirmed(members).isEmpty()) {
+                upgrade(tenure.id(), ShardState.NEWEST_LEVEL);
+                tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
+            }
         }
         long window = shards.node().config().sessions().idempotencyWindow().toMillis();
         if (tenure.level() >= 2 && window > 0 && shards.local(tenure.id(), ShardState::keyWindow) != window) {
@@ -54,9 +61,9 @@ final class ShardUpgrader {
         return tenure.level() < 2 && ApplyContext.recoveryOf(tenure.term()) >= FIRST_TIMED_RECOVERY;
     }
 
-    private void upgrade(ShardId shard) {
+    private void upgrade(ShardId shard, int level) {
         try {
-            shards.call(shard, new ShardCommand.Upgrade(ShardState.LEVEL), shards.options());
+            shards.call(shard, new ShardCommand.Upgrade(level), shards.options());
         } catch (NotReadyException e) {
             // A member was downgraded after it had answered. The shard's other work must continue.
             Driver.LOG.log(Level.DEBUG, () -> shard.name() + " keeps its level: " + e.getMessage());
@@ -66,7 +73,7 @@ final class ShardUpgrader {
     /** All members count, because a shard may move to any of them, and all of them read its state. */
     private boolean allConfirm() {
         List<Member> members = shards.node().glance(shards.clusterGroup()).members();
-        Optional<String> unconfirmed = levels.unconfirmed(members);
+        Optional<String> unconfirmed = levels.unconfirmed(members, ShardState.LEVEL);
         if (unconfirmed.isPresent()
                 && !Waits.left(shards.node().host(), warnAt).isPositive()
                 && warned.compareAndSet(false, true)) {

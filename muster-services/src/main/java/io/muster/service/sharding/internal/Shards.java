@@ -137,7 +137,7 @@ final class Shards {
         } catch (ServiceException oldOrAbsentLeader) {
             return 1;
         }
-        if (level == ShardState.LEVEL) {
+        if (level >= ShardState.LEVEL) {
             upgraded.add(id);
         }
         return level;

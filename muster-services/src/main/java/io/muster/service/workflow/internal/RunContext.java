@@ -248,15 +248,17 @@ final class RunContext implements WorkflowContext {
     Object call(ActivityType activity, Bytes arguments) {
         Call call = new Call(activity, arguments);
         if (captured == null) {
-            return this.<@Nullable Object>launch(call).join();
+            return this.<@Nullable Object>launch(call, true).join();
         }
         captured.add(call);
         return activity.placeholder();
     }
 
-    private <T extends @Nullable Object> Task<T> launch(Call call) {
+    private <T extends @Nullable Object> Task<T> launch(Call call, boolean awaited) {
         ActivityType activity = call.activity();
-        int slot = engine(() -> steps.activity(activity, call.arguments()));
+        int slot = engine(() -> awaited
+                ? steps.awaitedActivity(activity, call.arguments())
+                : steps.activity(activity, call.arguments()));
         Task<T> task = new Step<>(slot, result -> {
             Fault fault = result.fault();
             if (result.outcome() == HistoryEntry.Outcome.OK || fault == null) {
@@ -282,12 +284,12 @@ final class RunContext implements WorkflowContext {
             throw Refusals.misuse("the code given to start changed the result of "
                     + only.activity().name() + ": return it unchanged, and use it after join");
         }
-        return launch(only);
+        return launch(only, false);
     }
 
     @Override
     public Task<@Nullable Void> start(Action call) {
-        Task<@Nullable Object> task = launch(capture(call));
+        Task<@Nullable Object> task = launch(capture(call), false);
         return ((Step<?>) task).withoutResult();
     }
 

@@ -62,6 +62,11 @@ public interface Steps {
     /** Starts an activity with its retries, and returns its slot. */
     int activity(ActivityType type, Bytes arguments);
 
+    /** Like {@link #activity}, for a step that the code joins before it does anything else. */
+    default int awaitedActivity(ActivityType type, Bytes arguments) {
+        return activity(type, arguments);
+    }
+
     /** Starts a timer, and returns its slot. */
     int timer(Duration duration);
 

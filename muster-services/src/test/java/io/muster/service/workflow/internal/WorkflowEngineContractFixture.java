@@ -32,6 +32,9 @@ public abstract class WorkflowEngineContractFixture {
 
     /** The effects of all activities, in order. */
     protected final List<String> effects = new CopyOnWriteArrayList<>();
+    /** The results of all pure steps, in order. */
+    protected final List<String> draws = new CopyOnWriteArrayList<>();
+
     /** The step key of each effect. */
     protected final List<String> keys = new CopyOnWriteArrayList<>();
     /** The workflow code by input; a test replaces an entry to deploy other code. */
@@ -53,6 +56,12 @@ public abstract class WorkflowEngineContractFixture {
         String a(String effect);
 
         String b(String effect);
+
+        /** A pure step that returns another value each time, and fails for an empty prefix. */
+        String draw(String prefix);
+
+        /** A pure step that takes some time. */
+        void ponder(long millis) throws InterruptedException;
 
         int flaky(int failures);
 
@@ -116,6 +125,21 @@ public abstract class WorkflowEngineContractFixture {
         @Override
         public String b(String effect) {
             return a(effect);
+        }
+
+        @Override
+        public String draw(String prefix) {
+            if (prefix.isEmpty()) {
+                throw new WorkflowFailure("no prefix");
+            }
+            String value = prefix + draws.size();
+            draws.add(value);
+            return value;
+        }
+
+        @Override
+        public void ponder(long millis) throws InterruptedException {
+            host.sleep(Duration.ofMillis(millis));
         }
 
         @Override
@@ -184,6 +208,7 @@ public abstract class WorkflowEngineContractFixture {
                     case "flaky", "refuse", "refuseThenFail" -> ActivityOptions.DEFAULT.withRetries(2);
                     case "down" -> ActivityOptions.DEFAULT.withRetries(100).withBackoff(Backoff.CONSTANT, SECOND);
                     case "slow" -> ActivityOptions.DEFAULT.withTimeout(Duration.ofSeconds(4));
+                    case "draw", "ponder" -> ActivityOptions.DEFAULT.withPure(true);
                     default -> ActivityOptions.DEFAULT;
                 });
         registry.register(

@@ -352,4 +352,14 @@ public abstract class WorkflowEngineContractOrdinaryCode extends WorkflowEngineC
                 workflows.startAll(Scripted.class, Map.of("new", "same", "same", "same", "other", "same")));
         assertEquals("new", workflows.handle(Scripted.class, "new").join(LIMIT));
     }
+
+    @Test
+    void theResultOfAPureStepIsRecorded() throws Exception {
+        var run = start("pure", (wf, work) -> {
+            String value = work.draw(work.draw("x"));
+            wf.sleep(Duration.ofSeconds(2));
+            return value;
+        });
+        assertEquals("x01", run.join(LIMIT));
+    }
 }

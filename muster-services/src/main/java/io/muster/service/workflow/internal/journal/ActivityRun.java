@@ -49,6 +49,7 @@ final class ActivityRun {
     private volatile List<String> secrets = List.of();
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean finished;
+    private volatile @Nullable Slot held;
     private volatile @Nullable String refusal;
     /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
     private @Nullable Thread inCode;
@@ -71,6 +72,7 @@ final class ActivityRun {
      * @param row its row, or null before its first outcome
      * @param checkpoint the progress of its earlier attempts, or null
      * @param ticket the slot of a queue that the attempt holds, or null
+     * @param pure whether its result may be held for a later entry
      */
     record Step(
             RunKey key,
@@ -80,7 +82,8 @@ final class ActivityRun {
             RecordedArguments arguments,
             @Nullable Slot row,
             @Nullable Bytes checkpoint,
-            TicketTable.@Nullable Ticket ticket) {
+            TicketTable.@Nullable Ticket ticket,
+            boolean pure) {
         long serial() {
             return run.serial();
         }
@@ -132,6 +135,12 @@ final class ActivityRun {
     boolean waitsForSlot() {
         Long since = queuedAt;
         return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
+    }
+
+    /** Returns the row of a result that has not been written, or null. */
+    @Nullable
+    Slot held() {
+        return held;
     }
 
     boolean finished() {
@@ -351,7 +360,7 @@ final class ActivityRun {
                         attempt.key(),
                         cause);
         Fault fault = cause == null ? null : type.fault(cause).masking(secrets);
-        writer.write(new JournalCommand.Attempted(
+        JournalCommand.Attempted outcome = new JournalCommand.Attempted(
                 step.slot(),
                 type.name(),
                 attempt.attempt(),
@@ -359,7 +368,12 @@ final class ActivityRun {
                 fault,
                 retry.map(Duration::toMillis).orElse(-1L),
                 step.arguments(),
-                timing));
+                timing);
+        if (step.pure() && cause == null && writer.held().hold(outcome)) {
+            held = Slot.pure(outcome, 0, worker.leader().token());
+        } else {
+            writer.write(outcome);
+        }
         worker.engine().telemetry().attempted(type, cause == null);
         if (cause != null && fault != null) {
             Throwable logged = secrets.isEmpty() ? cause : Objects.requireNonNull(fault.recorded());

@@ -154,8 +154,18 @@ sealed interface JournalCommand {
             @Nullable String status,
             Progress progress,
             @Added(level = 2) boolean compensating,
-            @Added(level = 2) @Nullable Remarks remarks)
+            @Added(level = 2) @Nullable Remarks remarks,
+            @Added(level = 3) @Nullable PureSteps before)
             implements JournalCommand {
+        Advance(
+                long serial,
+                @Nullable String status,
+                Progress progress,
+                boolean compensating,
+                @Nullable Remarks remarks) {
+            this(serial, status, progress, compensating, remarks, null);
+        }
+
         Advance(long serial, @Nullable String status, Progress progress) {
             this(serial, status, progress, false, null);
         }
@@ -166,6 +176,9 @@ sealed interface JournalCommand {
             SortedMap<String, Bytes> published,
             Extras.@Nullable Compensations compensations,
             Extras.@Nullable RetryPoint retryPoint) {}
+
+    /** The results that the code has used before a command, and the number of retries that the run had then. */
+    record PureSteps(int round, List<Attempted> steps) {}
 
     /** How long an attempt has taken, and where. */
     record Timing(long millis, String node) {}

@@ -251,6 +251,10 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
+        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && leader.requestLevel3();
+        if (!pure && !writer.held().isEmpty()) {
+            write(new JournalCommand.Unchanged());
+        }
         ActivityRun.Step step = new ActivityRun.Step(
                 key,
                 execution,
@@ -259,7 +263,8 @@ final class LiveSteps extends ReplaySteps {
                 record(call.arguments()),
                 row,
                 checkpoint == null ? null : checkpoint.value(),
-                ticket);
+                ticket,
+                pure);
         ActivityRun activity = new ActivityRun(worker, writer, wakeup, step);
         if (!leader.start("muster-activity", () -> activity.run(call.arguments()))) {
             throw suspend();
@@ -308,7 +313,7 @@ final class LiveSteps extends ReplaySteps {
             Duration pause = supervise();
             recordWithdrawals(List.copyOf(withdrawn));
             RunView view = look(slot);
-            Slot row = view.slot();
+            Slot row = view.slot() != null ? view.slot() : running.held(slot);
             if (row != null && row.done()) {
                 open.remove(slot);
                 running.remove(slot);

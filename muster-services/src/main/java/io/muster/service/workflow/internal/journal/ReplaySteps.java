@@ -46,6 +46,7 @@ abstract class ReplaySteps implements Steps {
     private int matched;
 
     private int shieldedAt = -1;
+    private int pureAt = -1;
     private boolean unwound;
     private Ending.@Nullable Parked parked;
 
@@ -242,6 +243,20 @@ abstract class ReplaySteps implements Steps {
             begin(next - 1, type, arguments, row);
         }
         return accept();
+    }
+
+    @Override
+    public final int awaitedActivity(ActivityType type, Bytes arguments) {
+        pureAt = type.options().pure() ? next : -1;
+        return activity(type, arguments);
+    }
+
+    /** Returns whether the code may use a result before its commit. No task has the step, so no {@code any} sees it. */
+    final boolean mayRunAhead(int slot) {
+        return slot == pureAt
+                && slot >= length()
+                && shieldedAt < 0
+                && execution().cancel() == Execution.Cancel.NONE;
     }
 
     private void requireQueues(String queue) {

@@ -182,6 +182,7 @@ abstract class RunEdit {
                 && row.phase() == Slot.Phase.OK
                 && (row.kind() == HistoryEntry.Kind.ACTIVITY || row.kind() == HistoryEntry.Kind.CHILD)
                 && (old == null || !old.done())
+                && row.mark() != Slot.Mark.PURE
                 && row.value().size() > SMALL_RESULT
                 && bytes >= (compensating ? JournalTables.COMPENSATIONS_MAX : JournalTables.RESULTS_MAX);
     }

@@ -14,6 +14,7 @@ final class RunWriter {
     private final JournalWorker worker;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final long serial;
+    private final HeldResults results;
     private volatile Extras.@Nullable Compensations compensations;
     private volatile Extras.@Nullable RetryPoint retryPoint;
     private volatile boolean journalFull;
@@ -28,6 +29,8 @@ final class RunWriter {
         this.worker = worker;
         this.leader = worker.leader();
         this.serial = run.serial();
+        this.results = new HeldResults(
+                run.extras().round(), leader.node().config().limits().commandSize());
         this.status = run.status();
         this.storedStatus = run.status();
         this.permit = permit;
@@ -52,9 +55,9 @@ final class RunWriter {
         retryPoint = point;
     }
 
-    /** Returns whether the status or a published value waits for an entry. */
+    /** Returns whether the status, a published value or a held result waits for an entry. */
     synchronized boolean statusChanged() {
-        return !status.equals(storedStatus) || hasValues();
+        return !status.equals(storedStatus) || hasValues() || !results.isEmpty();
     }
 
     /** Returns whether a published value waits for an entry. */
@@ -97,7 +100,7 @@ final class RunWriter {
             worker.reportSensitiveFields();
             SortedMap<String, Bytes> values = takeValues(progress);
             try {
-                return leader.write(advance(text, progress, values, retryPoint));
+                return commit(advance(text, progress, values, retryPoint));
             } catch (CommandRejectedException tooLarge) {
                 for (Map.Entry<String, Bytes> value : values.entrySet()) {
                     sendAlone(value, progress);
@@ -105,15 +108,41 @@ final class RunWriter {
             }
         }
         try {
-            return leader.write(advance(text, progress.withoutDetails(), Collections.emptySortedMap(), retryPoint));
+            return commit(advance(text, progress.withoutDetails(), Collections.emptySortedMap(), retryPoint));
         } catch (CommandRejectedException tooLarge) {
-            return leader.write(advance(null, progress.shortened(), Collections.emptySortedMap(), null));
+            return commit(advance(null, progress.shortened(), Collections.emptySortedMap(), null));
         }
+    }
+
+    HeldResults held() {
+        return results;
+    }
+
+    /** Writes a command together with the held results, or after them if both do not fit one entry. */
+    private JournalReply commit(JournalCommand.Advance next) throws InterruptedException {
+        JournalCommand.PureSteps before = results.all();
+        if (before == null) {
+            return leader.write(next);
+        }
+        JournalReply reply;
+        try {
+            reply = leader.write(new JournalCommand.Advance(
+                    serial, next.status(), next.progress(), next.compensating(), next.remarks(), before));
+        } catch (CommandRejectedException tooLarge) {
+            leader.write(new JournalCommand.Advance(serial, null, new JournalCommand.Unchanged(), false, null, before));
+            reply = leader.write(next);
+        }
+        // After a refusal the results stay, so that no effect begins on their basis.
+        if (reply.status() == JournalReply.Status.OK || reply.status() == JournalReply.Status.FULL) {
+            results.committed(before);
+            releasePermit();
+        }
+        return reply;
     }
 
     private void sendAlone(Map.Entry<String, Bytes> value, JournalCommand.Progress next) throws InterruptedException {
         try {
-            leader.write(advance(null, new JournalCommand.Unchanged(), new TreeMap<>(Map.ofEntries(value)), null));
+            commit(advance(null, new JournalCommand.Unchanged(), new TreeMap<>(Map.ofEntries(value)), null));
         } catch (CommandRejectedException tooLarge) {
             // A run that cannot be parked would be replayed without end. Its next replay publishes the value again.
             if (!(next instanceof JournalCommand.Park)) {

@@ -15,6 +15,9 @@ final class RunningAttempts {
     /** Why attempts have not run. The run is parked once it depends on one of them. */
     private final TreeMap<Integer, String> refusals = new TreeMap<>();
 
+    private int heldAt = -1;
+    private @Nullable Slot held;
+
     void put(int slot, ActivityRun attempt) {
         running.put(slot, attempt);
     }
@@ -52,6 +55,12 @@ final class RunningAttempts {
                 : own;
     }
 
+    /** Returns the row of the latest pure step, if it has this slot and has finished without an entry. */
+    @Nullable
+    Slot held(int slot) {
+        return slot == heldAt ? held : null;
+    }
+
     void forgetRefusals() {
         refusals.clear();
     }
@@ -65,6 +74,10 @@ final class RunningAttempts {
             next = Waits.min(next, activity.enforceTimeout());
             if (activity.finished()) {
                 Optional.ofNullable(activity.refusal()).ifPresent(why -> refusals.put(entry.getKey(), why));
+                if (activity.held() != null) {
+                    heldAt = entry.getKey();
+                    held = activity.held();
+                }
                 each.remove();
             }
         }

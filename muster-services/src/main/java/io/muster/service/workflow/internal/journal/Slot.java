@@ -57,7 +57,9 @@ record Slot(
         /** A retry has asked how this child has ended, and keeps it only if it has completed. */
         RECALLED,
         /** An earlier leader may have begun the attempt that waits for a slot, so it must get an outcome. */
-        IN_DOUBT
+        IN_DOUBT,
+        /** The code has used the result before its commit, and so without its time. Since command level 3. */
+        PURE
     }
 
     enum Phase {
@@ -78,6 +80,24 @@ record Slot(
         public int compareTo(Key other) {
             return serial != other.serial ? Long.compare(serial, other.serial) : Integer.compare(slot, other.slot);
         }
+    }
+
+    /** Returns the row of a pure step that has succeeded at its first attempt. */
+    static Slot pure(JournalCommand.Attempted step, long time, long token) {
+        return new Slot(
+                HistoryEntry.Kind.ACTIVITY,
+                step.name(),
+                Phase.OK,
+                step.result(),
+                null,
+                1,
+                0,
+                time,
+                token,
+                step.arguments(),
+                0,
+                Mark.PURE,
+                null);
     }
 
     boolean done() {
@@ -205,7 +225,7 @@ record Slot(
                 value,
                 fault,
                 attempts,
-                Instant.ofEpochMilli(time),
+                mark == Mark.PURE ? Instant.EPOCH : Instant.ofEpochMilli(time),
                 mark == Mark.WITHDRAWN || mark == Mark.ABANDONED);
     }
 

@@ -22,6 +22,9 @@ final class Transition extends RunEnding {
     }
 
     void advance(JournalCommand.Advance command) {
+        if (command.before() != null && command.before().round() == extras.round()) {
+            command.before().steps().forEach(this::addPure);
+        }
         status = Objects.requireNonNullElse(command.status(), status);
         JournalCommand.Progress progress = command.progress();
         // Changed code may fail too early and then be parked, although no compensation has run.
@@ -166,6 +169,16 @@ final class Transition extends RunEnding {
             tables.timers.set(at(attempt.slot()), Instant.ofEpochMilli(now + attempt.retryAfter()));
         } else {
             ended(attempt.slot());
+        }
+    }
+
+    /** Concurrent commands of a run may carry the same step. */
+    private void addPure(JournalCommand.Attempted step) {
+        if (slot(step.slot()) == null) {
+            StepTrace trace = traceOf(step.slot(), null).after(null, step.timing(), now);
+            put(step.slot(), Slot.pure(step, now, context.token()).traced(trace));
+            stall = "";
+            settle();
         }
     }
 

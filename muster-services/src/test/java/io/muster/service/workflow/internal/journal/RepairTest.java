@@ -254,6 +254,7 @@ class RepairTest extends JournalFixture {
 
         run.delete();
         assertEquals(Optional.empty(), run.find());
+        cluster.sim().converge();
         assertEquals(0, metric("muster_shard_bytes"));
         assertTrue(workflows.start(Scripted.class, "order", "order").created());
     }

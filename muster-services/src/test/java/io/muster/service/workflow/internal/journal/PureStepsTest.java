@@ -1,0 +1,181 @@
+package io.muster.service.workflow.internal.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.service.workflow.ActivityOptions;
+import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("deep")
+class PureStepsTest extends JournalFixture {
+    private void reachLevel3() throws Exception {
+        start("first use", (wf, work) -> work.draw("x")).join(LIMIT);
+        pass(SECOND);
+        draws.clear();
+    }
+
+    private static String chain(Work work, int steps) {
+        String value = "x";
+        for (int i = 0; i < steps; i++) {
+            value = work.draw(value);
+        }
+        return value;
+    }
+
+    /** Starts a run that holds two results for a second, and then has an effect. */
+    private WorkflowHandle<String> startHolding() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> {
+            String value = chain(work, 2);
+            wf.compensate(() -> work.a("undo " + value));
+            for (int i = 0; i < 20; i++) {
+                work.ponder(50);
+            }
+            return work.a(value);
+        });
+        pass(Duration.ofMillis(200));
+        assertEquals(List.of("x0", "x01"), draws);
+        assertEquals(List.of(), run.history());
+        return run;
+    }
+
+    @Test
+    void tenStepsCommitWithTheEnd() throws Exception {
+        reachLevel3();
+        long before = entries();
+        var run = start("k", (wf, work) -> chain(work, 10));
+        assertEquals("x0123456789", run.join(LIMIT));
+        assertEquals(2, entries() - before);
+        assertEquals(10, restartAll("k").history().size());
+    }
+
+    @Test
+    void aShardChangesItsLevelOnlyAtTheFirstUse() throws Exception {
+        start("k", (wf, work) -> work.a("x")).join(LIMIT);
+        assertEquals(3 * 2, metric("muster_shard_level"));
+        reachLevel3();
+        assertEquals(3 * 3, metric("muster_shard_level"));
+    }
+
+    @Test
+    void stepsAreOrdinaryUntilAllMembersHaveAnswered() throws Exception {
+        memberAbsent = true;
+        reachLevel3();
+        long before = entries();
+        assertEquals("x012", start("k", (wf, work) -> chain(work, 3)).join(LIMIT));
+        assertEquals(5, entries() - before);
+    }
+
+    @Test
+    void aCrashRepeatsHeldStepsAndOnlyTheNewValuesAreVisible() throws Exception {
+        startHolding();
+        assertEquals("x23", restartAll("k").join(LIMIT));
+        assertEquals(List.of("x23"), effects);
+    }
+
+    @Test
+    void aNewLeaderRepeatsHeldSteps() throws Exception {
+        var run = startHolding();
+        String leader = cluster.on("n1").node().awaitLeader("muster-shard-0", LIMIT);
+        cluster.on(leader).node().administration().stepDown("muster-shard-0", LIMIT);
+        assertEquals("x23", run.join(LIMIT));
+        assertEquals(List.of("x23"), effects);
+    }
+
+    @Test
+    void anEffectWaitsForTheCommitOfTheResultsBeforeIt() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> {
+            work.slow(chain(work, 2), 2000);
+            return "";
+        });
+        pass(Duration.ofMillis(50));
+        assertEquals(2, run.history().size());
+        restartAll("k").join(LIMIT);
+        assertEquals(List.of("x01"), effects);
+    }
+
+    @Test
+    void aCancellationCompensatesWithTheHeldValues() throws Exception {
+        var run = startHolding();
+        run.cancel();
+        reach(run, WorkflowState.CANCELLED);
+        assertEquals(List.of("undo x01"), effects);
+        assertTrue(workflows.verify(run.export()).isEmpty());
+    }
+
+    @Test
+    void aTerminationDiscardsHeldResults() throws Exception {
+        var run = startHolding();
+        run.terminate("enough");
+        pass(Duration.ofSeconds(3));
+        assertEquals(List.of(), effects);
+        assertEquals(List.of(), run.history());
+    }
+
+    @Test
+    void aReplaySeesTheSameTimeValuesAndWinner() throws Exception {
+        reachLevel3();
+        scripts.put("x0", (wf, work) -> "child");
+        var run = start("k", (wf, work) -> {
+            var slow = wf.start(() -> work.slow("slow", 500));
+            var child = wf.child(Scripted.class, work.draw("x"));
+            work.ponder(30);
+            String seen = work.a(work.draw("y") + wf.now());
+            var quick = wf.start(() -> work.draw("z"));
+            boolean won = wf.any(slow, quick).equals(quick);
+            wf.sleep(Duration.ofSeconds(3));
+            return seen + won + quick.join() + child.join();
+        });
+        String result = run.join(LIMIT);
+        assertEquals(effects.getFirst() + "truez2child", result);
+        assertEquals(3, draws.size());
+    }
+
+    @Test
+    void aFailureIsRecordedWithTheResultsBeforeIt() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> chain(work, 2) + work.draw(""));
+        reach(run, WorkflowState.FAILED);
+        assertEquals(3, run.history().size());
+        scripts.put("k", (wf, work) -> chain(work, 3));
+        run.retry();
+        assertEquals("x012", run.join(LIMIT));
+        assertEquals(3, run.history().size());
+    }
+
+    @Test
+    void aSlowStepDoesNotHoldEarlierResults() throws Exception {
+        reachLevel3();
+        var run = start("k", (wf, work) -> {
+            chain(work, 2);
+            work.ponder(5000);
+            return "";
+        });
+        pass(Duration.ofMillis(300));
+        assertEquals(2, run.history().size());
+    }
+
+    @Test
+    void resultsBeyondTheCommandSizeTakeSeveralEntries() throws Exception {
+        properties.put("muster.limits.command-size", "1KiB");
+        reachLevel3();
+        var run = start("k", (wf, work) -> {
+            for (int i = 0; i < 21; i++) {
+                work.draw("x".repeat(60));
+            }
+            return "r".repeat(750);
+        });
+        assertEquals(750, run.join(LIMIT).length());
+        assertEquals(21, run.history().size());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> ActivityOptions.DEFAULT.withPure(true).withSql(true));
+    }
+}
