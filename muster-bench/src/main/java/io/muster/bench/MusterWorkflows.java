@@ -32,6 +32,12 @@ final class MusterWorkflows implements WorkflowRunner {
         public int next(int value) {
             return value + 1;
         }
+
+        /** Returns the next number, as a pure step. */
+        @Activity(pure = true)
+        public int nextPure(int value) {
+            return value + 1;
+        }
     }
 
     /** The retention is short, so that closed executions neither fill the shards nor count as heap of open ones. */
@@ -54,6 +60,25 @@ final class MusterWorkflows implements WorkflowRunner {
         }
     }
 
+    @Workflow(name = "pure-steps", retention = "1s")
+    static class PureSteps implements WorkflowCode<Integer, Integer> {
+        private final Adder adder;
+
+        @Inject
+        PureSteps(Adder adder) {
+            this.adder = adder;
+        }
+
+        @Override
+        public Integer run(Integer first, WorkflowContext wf) {
+            int value = first;
+            for (int i = 0; i < STEPS; i++) {
+                value = adder.nextPure(value);
+            }
+            return value;
+        }
+    }
+
     @Workflow(name = "sleeper")
     static class Sleeper implements WorkflowCode<Integer, Integer> {
         @Override
@@ -64,7 +89,7 @@ final class MusterWorkflows implements WorkflowRunner {
     }
 
     MusterWorkflows(Path directory) {
-        cluster = new BeanCluster(directory, Adder.class, Steps.class, Sleeper.class);
+        cluster = new BeanCluster(directory, Adder.class, Steps.class, PureSteps.class, Sleeper.class);
         nodes = cluster.all(Workflows.class);
     }
 
@@ -81,6 +106,24 @@ final class MusterWorkflows implements WorkflowRunner {
     @Override
     public int run(String key) throws InterruptedException, TimeoutException {
         return node(key).execute(Steps.class, key, 0, TIMEOUT);
+    }
+
+    /** Returns a runner of pure steps on the same nodes. Closing it leaves them running. */
+    WorkflowRunner pure() {
+        return new WorkflowRunner() {
+            @Override
+            public String name() {
+                return "Muster, pure steps";
+            }
+
+            @Override
+            public int run(String key) throws InterruptedException, TimeoutException {
+                return node(key).execute(PureSteps.class, key, 0, TIMEOUT);
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     /** Starts a workflow that stays open. */
