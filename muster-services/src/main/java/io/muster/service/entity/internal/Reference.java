@@ -80,14 +80,16 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @Override
     public T client() {
-        return proxy((proxy, method, arguments) -> send(record(method, arguments), false));
+        // Locating an entity takes a SHA-256, so a client does it once.
+        ShardId shard = service.locate(model, address.id());
+        return proxy((proxy, method, arguments) -> send(shard, record(method, arguments), false));
     }
 
     @Override
     public String tell(Tell<T> tell) {
         Recorded recorded = recordOne(tell);
         try {
-            return Objects.toString(send(recorded, true), "");
+            return Objects.toString(send(service.locate(model, address.id()), recorded, true), "");
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -162,7 +164,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     }
 
     /** Returns the reply to a call, or the id of a tell. */
-    private @Nullable Object send(Recorded recorded, boolean tell) throws Throwable {
+    private @Nullable Object send(ShardId shard, Recorded recorded, boolean tell) throws Throwable {
         RpcMethod method = recorded.method();
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
@@ -171,7 +173,6 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");
         }
-        ShardId shard = service.locate(model, address.id());
         CallContexts.Values context = service.context(shard);
         if (!method.rpc().persisted()) {
             InboxCommand.Call call =
