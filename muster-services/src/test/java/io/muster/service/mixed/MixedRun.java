@@ -51,6 +51,7 @@ final class MixedRun {
                 new WorkflowWorkload(keys, tally),
                 new RepairWorkload(keys, tally),
                 new BatchWorkload(keys, tally),
+                new PureStepWorkload(tally),
                 new QueueWorkload(tally),
                 new StoredScheduleWorkload(tally),
                 new TopicWorkload(tally),
