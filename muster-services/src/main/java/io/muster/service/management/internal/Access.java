@@ -153,8 +153,11 @@ final class Access {
     private Caller byGrant(String token) {
         Instant now = node.host().clock().instant();
         Grant grant = file == null ? null : file.find(token);
-        if (grant == null && jwts != null && JwtVerifier.isJwt(token)) {
-            grant = jwts.verify(token, now, file);
+        if (grant == null && JwtVerifier.isJwt(token)) {
+            if (file != null && file.revokesJwt(token)) {
+                throw new Rejection(403, TokensFile.REVOKED);
+            }
+            grant = jwts == null ? null : jwts.verify(token, now, file);
         }
         if (grant == null) {
             throw new Rejection(401, NO_CREDENTIALS);

@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.auth.JwtVerifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
@@ -65,6 +66,15 @@ final class TokensFile {
 
     boolean revokes(List<String> ids) {
         return !Collections.disjoint(current().revoked(), ids);
+    }
+
+    /** Ignores the signature, because the holder of a JWT can derive other valid ones from it. */
+    boolean revokesJwt(String jwt) {
+        return revokes(List.of(withoutSignature(jwt)));
+    }
+
+    private static String withoutSignature(String jwt) {
+        return jwt.substring(0, jwt.lastIndexOf('.') + 1);
     }
 
     private static String digest(String token) {
@@ -138,6 +148,9 @@ final class TokensFile {
                 "is invalid: write admin, operator or monitor and a token, or revoke and an id");
         if (role.equals("REVOKE")) {
             read.revoked().add(String.join(" ", words.subList(1, words.size())));
+            if (JwtVerifier.isJwt(words.get(1))) {
+                read.revoked().add(withoutSignature(words.get(1)));
+            }
             return;
         }
         require(

@@ -142,6 +142,24 @@ class ManagementTokensTest {
     }
 
     @Test
+    void aRevokedJwtStaysRevokedInEverySpellingOfItsSignature() throws Exception {
+        start("");
+        String token = jwt(SECRET, Map.of());
+        int last = token.length() - 1;
+        // The last character has two bits that a decoder ignores.
+        List<String> spellings =
+                List.of(token, token + "=", token.substring(0, last) + (char) (token.charAt(last) + 1));
+        rewrite("revoke " + token + "\nrevoke shop.admin." + A + "\nadmin shop.admin." + B);
+        for (String spelling : spellings) {
+            expect(401, "revoked", spelling, "GET node");
+        }
+        expect(200, "n1", jwt(SECRET, Map.of("jti", "t-2")), "GET node");
+        expect(200, "n1", "shop.admin." + B, "GET node");
+        containerUser = "ada";
+        expect(401, "revoked", token + "=", "GET node");
+    }
+
+    @Test
     void theFileIsReloaded() throws IOException {
         start("\uFEFF# people\r\n Admin\t" + A + " name=ann nodes=n1,n2 expires=2999-01-01 # on call\r\n");
         expect(200, "entries", A, "GET log");
