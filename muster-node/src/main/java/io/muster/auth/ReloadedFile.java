@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReloadedFile<T> {
     private static final int BYTES_MAX = 1 << 20;
     private static final long PAUSE_NANOS = 200_000_000;
+    private static final long WAIT_MILLIS = 1000;
 
     interface Parser<T> {
         T parse(String text) throws GeneralSecurityException;
@@ -27,7 +30,7 @@ final class ReloadedFile<T> {
     private final String key;
     private final Path path;
     private final Parser<T> parser;
-    private final AtomicBoolean reading = new AtomicBoolean();
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> reading = new AtomicReference<>();
     private volatile Content<T> content;
     private volatile long readAt = System.nanoTime();
     private volatile @Nullable String warning;
@@ -39,7 +42,7 @@ final class ReloadedFile<T> {
         this.content = read(null);
     }
 
-    /** Returns the content, after reading the file if that is due and no other thread is reading it. */
+    /** Returns the content, after reading the file if that is due. */
     T get() {
         if (System.nanoTime() - readAt >= PAUSE_NANOS) {
             reload();
@@ -48,7 +51,12 @@ final class ReloadedFile<T> {
     }
 
     void reload() {
-        if (!reading.compareAndSet(false, true)) {
+        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> other = reading.compareAndExchange(null, own);
+        if (other != null) {
+            // After an idle time, the content may have a key that was removed long ago.
+            // The timeout completes the shared future, so a read that hangs delays no later caller.
+            other.completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
             return;
         }
         try {
@@ -62,7 +70,8 @@ final class ReloadedFile<T> {
             warning = text;
         } finally {
             readAt = System.nanoTime();
-            reading.set(false);
+            reading.set(null);
+            own.complete(true);
         }
     }
 
