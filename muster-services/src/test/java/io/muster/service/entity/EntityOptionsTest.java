@@ -191,6 +191,18 @@ final class EntityOptionsTest {
     }
 
     @Test
+    void aBestEffortCallRunsAfterTheDroppedCallThatItWaitedFor() {
+        start(Map.of());
+        String message = probe("p").tell(Probe::stored);
+        run(2);
+        probe("p").tell(Probe::direct);
+        run(1);
+        cluster.on("n1").entities().drop(message);
+        run(3);
+        assertEquals(List.of("delivery 1", "cancelled", "delivery 1"), trail);
+    }
+
+    @Test
     void theTimeoutCancelsABestEffortCall() {
         start(Map.of());
         assertThrows(

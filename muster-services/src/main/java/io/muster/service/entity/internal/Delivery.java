@@ -171,7 +171,11 @@ final class Delivery implements Activation.Job {
         }
         if (thrown instanceof CancellationException && lastTurn != null && lastTurn.cancelRequested()) {
             entity.outdate();
-            throw new InterruptedException();
+            if (!leader.accepting()) {
+                throw new InterruptedException();
+            }
+            // The message was dropped, so this changes no state. The thread must go on to the calls that wait.
+            return new InboxCommand.Failed(message.id(), "cancelled", 0);
         }
         return method.declares(thrown)
                 ? withNested(
