@@ -2,6 +2,7 @@ package io.muster.service.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterException;
 import io.muster.service.Service;
@@ -47,6 +48,7 @@ final class BulkTellTest {
                 MusterException.class,
                 () -> inboxes.tellAll(IDS, "k", id -> inbox -> inbox.put(id.equals("e0") ? "another text" : id)));
         assertEquals(io.muster.Outcome.UNKNOWN, partial.outcome());
+        assertTrue(partial.getMessage().contains("key 'k'"), partial.getMessage());
         List<String> messages = inboxes.tellAll(IDS, "k", id -> inbox -> inbox.put(id));
         cluster.sim().runFor(Duration.ofSeconds(2));
         assertEquals(first, messages.getFirst());

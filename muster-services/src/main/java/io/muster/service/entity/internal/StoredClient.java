@@ -108,12 +108,19 @@ final class StoredClient {
     CompletableFuture<Inboxes.Receipt> submit(ShardId shard, InboxCommand.Enqueue tell, @Nullable String key) {
         admit(shard, tell);
         return shards.submit(
-                shard,
-                tell.with(tell.call().with(0, null)),
-                tell.call().context(),
-                shards.options()
-                        .withIdempotencyKey(
-                                key == null ? null : scoped(tell.call().to(), key)));
+                        shard,
+                        tell.with(tell.call().with(0, null)),
+                        tell.call().context(),
+                        shards.options()
+                                .withIdempotencyKey(
+                                        key == null ? null : scoped(tell.call().to(), key)))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        // The conflict names the scoped key, which the caller does not know.
+                        failure.getCause() instanceof IdempotencyConflictException conflict
+                                ? new IdempotencyConflictException(
+                                        String.valueOf(key),
+                                        conflict.commandId().orElseThrow())
+                                : failure));
     }
 
     private void admit(ShardId shard, InboxCommand.Enqueue enqueue) {
