@@ -9,7 +9,7 @@ import java.util.function.ObjLongConsumer;
  * Adds metrics and spans to those of a node, and connects a monitoring library to it. Thread-safe.
  *
  * <p>A metric is named as in Prometheus, with its labels: {@code muster_timers_fired_total{group="default"}}. A node
- * holds at most 10,000 added metrics.
+ * holds at most 10,000 added metrics, and has a further reserve for its own, whose names begin with {@code muster_}.
  */
 public interface Telemetry {
     /**

@@ -72,31 +72,34 @@ public final class NodeTelemetry implements Telemetry {
 
     @Override
     public LongAdder counter(String name) {
-        return counters.computeIfAbsent(name, absent -> {
-            check(name, true);
-            return new LongAdder();
-        });
+        LongAdder counter = counters.computeIfAbsent(name, absent -> admit(name, true) ? new LongAdder() : null);
+        return counter == null ? new LongAdder() : counter;
     }
 
     @Override
     public AutoCloseable gauge(String name, LongSupplier value) {
-        if (!gauges.containsKey(name)) {
-            check(name, false);
+        if (gauges.containsKey(name) || admit(name, false)) {
+            gauges.put(name, value);
         }
-        gauges.put(name, value);
         return () -> gauges.remove(name, value);
     }
 
-    private void check(String name, boolean counter) {
+    /** Muster adds its metrics in the middle of its work, so they have a reserve, and are omitted beyond it. */
+    private boolean admit(String name, boolean counter) {
         Matcher parsed = NAME.matcher(name);
         if (!parsed.matches() || parsed.group(1).endsWith("_total") != counter) {
             throw new IllegalArgumentException("'" + name + "' is no name for a " + (counter ? "counter" : "gauge")
                     + ": write name or name{label=\"value\"}; the name of a counter, and no other, ends in _total");
         }
-        if (counters.size() + gauges.size() >= ADDED_MAX) {
+        int size = counters.size() + gauges.size();
+        if (name.startsWith("muster_")) {
+            return size < 2 * ADDED_MAX;
+        }
+        if (size >= ADDED_MAX) {
             throw new IllegalStateException(
                     "cannot add '" + name + "' to " + ADDED_MAX + " metrics: use fewer label values");
         }
+        return true;
     }
 
     void addTo(Map<String, Long> values) {

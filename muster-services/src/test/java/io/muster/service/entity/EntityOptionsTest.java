@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -200,6 +201,20 @@ final class EntityOptionsTest {
         cluster.on("n1").entities().drop(message);
         run(3);
         assertEquals(List.of("delivery 1", "cancelled", "delivery 1"), trail);
+    }
+
+    @Test
+    void aNodeWhoseTableOfMetricsIsFullTakesOverAShard() {
+        start(Map.of());
+        for (String node : cluster.sim().ids()) {
+            var telemetry = cluster.sim().node(node).telemetry();
+            assertThrows(IllegalStateException.class, () -> IntStream.range(0, 10_001)
+                    .forEach(i -> telemetry.counter("shop_" + i + "_total")));
+        }
+        cluster.on(cluster.sim().leader("muster-shard-0")).sharding().setWeight(0);
+        run(5);
+        probe("p").client().countDown(0);
+        assertEquals(List.of("p0"), trail);
     }
 
     @Test

@@ -2,9 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.service.collection.ReplicatedObject;
 import io.muster.service.collection.ReplicatedQueue;
-import io.muster.service.internal.Driver;
 import io.muster.spi.Telemetry;
-import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,17 +40,13 @@ final class CollectionGauges {
             return;
         }
         String label = "{collection=\"" + name + "\"}";
-        try {
+        telemetry.gauge(
+                "muster_collection_entries" + label, () -> table.usage(name).entries());
+        telemetry.gauge(
+                "muster_collection_bytes" + label, () -> table.usage(name).bytes());
+        if (queue) {
             telemetry.gauge(
-                    "muster_collection_entries" + label, () -> table.usage(name).entries());
-            telemetry.gauge(
-                    "muster_collection_bytes" + label, () -> table.usage(name).bytes());
-            if (queue) {
-                telemetry.gauge("muster_collection_taken" + label, () -> table.usage(name)
-                        .taken());
-            }
-        } catch (IllegalStateException full) {
-            Driver.LOG.log(Level.DEBUG, () -> "'" + name + "' has no metrics: " + full.getMessage());
+                    "muster_collection_taken" + label, () -> table.usage(name).taken());
         }
     }
 }
