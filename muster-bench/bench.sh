@@ -13,6 +13,7 @@
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
+#   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
@@ -48,6 +49,7 @@ case "${1:-peers}" in
     services) program=ServicesBenchmark ;;
     entities) program=EntityBenchmark ;;
     workflows) program=DbosWorkflows ;;
+    growth) program=WorkflowGrowthBenchmark; flags=-Xmx4g ;;
     jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
     state) program=StateBenchmark; flags=-Xmx256m ;;

@@ -57,7 +57,8 @@ final class WorkflowBenchmark {
             try (WorkflowRunner peer = other.call()) {
                 for (WorkflowRunner engine : List.of(peer, muster)) { Rounds.warmUp(engine.name(), () -> benchmark.load(engine, CONCURRENT, Duration.ofSeconds(1)).perSecond()); }
 benchmark.compare(muster, peer, CONCURRENT); benchmark.compare(muster, peer, 1); }
-            benchmark.scale(muster);
+            // DBOS has no such steps, so they are compared only with ordinary ones.
+benchmark.load(muster.pure(), CONCURRENT, benchmark.length); benchmark.compare(muster.pure(), muster, 1); benchmark.scale(muster);
         }
     }
 

@@ -78,10 +78,10 @@ public final class WorkflowGrowthBenchmark {
      */
     public static void main(String[] arguments) throws Exception {
         LOG.setLevel(Level.SEVERE);
-        int closed = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 1_000_000;
-        int fillSeconds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 100;
-        int waits = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 10_000;
-        Path directory = Files.createTempDirectory("muster-growth");
+        int closed = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000_000;
+        int fillSeconds = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 100;
+        int waits = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 10_000;
+        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of(arguments[0])), "growth-");
         try {
             if (waits > 0) {
                 longWaits(directory.resolve("waits"), waits);
