@@ -73,8 +73,8 @@ public final class WorkflowGrowthBenchmark {
     /**
      * Runs both measurements.
      *
-     * @param arguments the closed workflows (1,000,000), the most seconds to create them (100), and the most
-     *     waits (10,000); a count of 0 skips its measurement
+     * @param arguments a directory for the data, the closed workflows (1,000,000), the most seconds to create them
+     *     (100), and the most waits (10,000); a count of 0 skips its measurement
      */
     public static void main(String[] arguments) throws Exception {
         LOG.setLevel(Level.SEVERE);

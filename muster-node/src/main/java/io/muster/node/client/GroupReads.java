@@ -285,7 +285,10 @@ public final class GroupReads {
             throw shut;
         }
         ReadCall call = new ReadCall(group, need, index, mayRun, deadline);
-        if (requests.offer(call)) {
+        if (requests.leave(call)) {
+            if (need != ReadCall.Need.QUORUM || !readLeases.isRoundOpen()) {
+                requests.ring();
+            }
             MusterException gone = lifetime.gone(null);
             if (gone != null) {
                 // the loop may not know the group any more

@@ -179,6 +179,7 @@ final class PendingReads {
     void turn(long now) {
         quorum.turn(now);
         leader.turn(now);
+        readLeases.roundOpen(!quorum.asking.isEmpty());
     }
 
     /** Whether anybody waits, and time matters. */

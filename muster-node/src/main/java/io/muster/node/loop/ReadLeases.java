@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The loop writes the state; any thread may read it.
  */
 public final class ReadLeases {
+    private volatile boolean roundOpen;
     /**
      * A lease of this node, in its own monotonic time.
      *
@@ -72,5 +73,16 @@ public final class ReadLeases {
     /** Everything that was committed at this time is in the state; means something only if {@link #known}. */
     public long levelAt() {
         return levelAt;
+    }
+
+    /** Returns whether a quorum round is open. A further read waits for its end, so it need not wake the loop. */
+    public boolean isRoundOpen() {
+        return roundOpen;
+    }
+
+    void roundOpen(boolean open) {
+        if (roundOpen != open) {
+            roundOpen = open;
+        }
     }
 }

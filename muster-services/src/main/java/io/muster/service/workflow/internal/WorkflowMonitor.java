@@ -112,12 +112,15 @@ public final class WorkflowMonitor {
 
     /** Describes the unread signals of an execution, given the name of each; empty if there are none. */
     public static String describeUnread(Collection<String> names) {
+        if (names.isEmpty()) {
+            return "";
+        }
         Map<String, Long> counts =
                 names.stream().collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
         String list = counts.entrySet().stream()
                 .map(each -> "'" + each.getKey() + "' (" + each.getValue() + ")")
                 .collect(Collectors.joining(", "));
-        return names.isEmpty() ? "" : "unread signals: " + Names.shown(list, Fault.TEXT_MAX / 2);
+        return "unread signals: " + Names.shown(list, Fault.TEXT_MAX / 2);
     }
 
     /** Reports an execution that has closed with unread signals. */
