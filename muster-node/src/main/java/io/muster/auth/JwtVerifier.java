@@ -152,6 +152,7 @@ public final class JwtVerifier {
         switch (value) {
             case null -> {}
             case Map<?, ?> map -> map.forEach((inner, each) -> flatten(name + '.' + inner, each, claims));
+            case List<?> list when list.isEmpty() -> claims.putIfAbsent(name, new ArrayList<>());
             case List<?> list -> list.forEach(each -> flatten(name, each, claims));
             default -> claims.computeIfAbsent(name, unused -> new ArrayList<>()).add(value.toString());
         }

@@ -68,6 +68,9 @@ record JwtTokens(JwtVerifier verifier, String rolesClaim) {
                 && (revocations.revokes(claim(verified, "jti")) || revocations.revokes(claim(verified, "sub")))) {
             throw new Rejection(403, TokensFile.REVOKED);
         }
+        if (List.of().equals(verified.claims().get("muster_nodes"))) {
+            throw new Rejection(401, "the token is valid on no node: name some in its claim, or leave the claim out");
+        }
         // OAuth has all scopes in one text.
         List<String> roles = claim(verified, rolesClaim);
         List<String> granted = rolesClaim.matches("scope|scp")

@@ -117,6 +117,7 @@ class ManagementTokensTest {
         expect(401, "'iss'", jwt(SECRET, Map.of("iss", "other")), "GET node");
         expect(401, "lifetime", jwt(SECRET, Map.of("exp", now().getEpochSecond() + 90_000)), "GET node");
         expect(401, "[n2]", jwt(SECRET, Map.of("muster_nodes", List.of("n2"))), "GET node");
+        expect(401, "no node", jwt(SECRET, Map.of("muster_nodes", List.of())), "GET node");
         expect(403, "muster-monitor", jwt(SECRET, Map.of("groups", "not muster-admin")), "GET node");
     }
 
