@@ -3,6 +3,7 @@ package io.muster.mvstore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterNode;
 import io.muster.Preset;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,17 +26,19 @@ class KeptStoreTest {
     @TempDir
     Path directory;
 
+    private MusterNode.Builder builder() {
+        return MusterNode.builder()
+                .preset(Preset.DEVELOPMENT)
+                .nodeId("n1")
+                .host("127.0.0.1")
+                .port(0)
+                .dataDirectory(directory)
+                .property("muster.shards", "1")
+                .property("muster.workflow.store", "mvstore");
+    }
+
     private Services start() {
-        Services services = Services.start(
-                MusterNode.builder()
-                        .preset(Preset.DEVELOPMENT)
-                        .nodeId("n1")
-                        .host("127.0.0.1")
-                        .port(0)
-                        .dataDirectory(directory)
-                        .property("muster.shards", "1")
-                        .property("muster.workflow.store", "mvstore"),
-                Service.WORKFLOWS);
+        Services services = Services.start(builder(), Service.WORKFLOWS);
         Receipt.register(services);
         return services;
     }
@@ -43,6 +47,24 @@ class KeptStoreTest {
         try (Services services = start()) {
             return services.workflows().handle(Receipt.class, "k").join(LIMIT);
         }
+    }
+
+    @Test
+    void anOwnerOfTheNodeCanKeepTheStoreBeforeItsJvmEnds() throws Exception {
+        AtomicReference<Services> prepared = new AtomicReference<>();
+        MusterNode.Builder builder = builder().serviceGroups(config -> {
+            prepared.set(Services.prepare(config, List.of(Service.WORKFLOWS)));
+            return prepared.get().handlers();
+        });
+        try (MusterNode node = builder.start();
+                Services services = prepared.get()) {
+            services.attach(node);
+            Receipt.register(services);
+            services.workflows().execute(Receipt.class, "k", 7, LIMIT);
+        }
+        prepared.get().close();
+        assertTrue(Files.exists(directory.resolve("blobs-kept.mv")));
+        assertEquals(Receipt.text(7), resultAfterRestart());
     }
 
     @Test

@@ -457,13 +457,18 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Stops the services, after a {@link #drain}. Holders of locks get the rest of the same grace period. Further calls
-     * have no effect.
+     * Stops the services, after a {@link #drain}. Holders of locks get the rest of the same grace period. A caller that
+     * has started the node itself calls this again after closing the node, so that the store of closed workflows is
+     * kept even if the JVM ends at once. Further calls have no other effect.
      */
     @Override
     public void close() {
         MusterNode known = node;
-        if (known == null || !closed.compareAndSet(false, true)) {
+        if (known == null) {
+            return;
+        }
+        if (!closed.compareAndSet(false, true)) {
+            closedWorkflows.closeIfStopped(known);
             return;
         }
         // First, so that an orderly stop raises no alerts.

@@ -211,6 +211,8 @@ public final class MusterLifecycle {
             }
             published.stop();
             running = null;
+            // The store of closed workflows can close only after the node, and the JVM may end next.
+            services.stop();
         }
         ReplicaInstances plain = instances;
         if (plain != null) {

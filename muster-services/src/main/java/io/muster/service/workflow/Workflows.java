@@ -134,7 +134,8 @@ public interface Workflows {
     }
 
     /**
-     * Like {@link #startAll(Class, Map)}, with options.
+     * Like {@link #startAll(Class, Map)}, with options. If they replace closed executions, a repetition of the call
+     * starts those again that have closed in the meantime.
      *
      * @param <I> the input type
      * @param <O> the result type

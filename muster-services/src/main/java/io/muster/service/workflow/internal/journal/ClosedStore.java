@@ -125,6 +125,13 @@ public final class ClosedStore {
         });
     }
 
+    /** Closes the store if a node has stopped, or waits for the thread that is closing it. */
+    public void closeIfStopped(MusterNode node) {
+        if (onDisk() && stopped(node)) {
+            close();
+        }
+    }
+
     private static boolean stopped(MusterNode node) {
         return node.glance(node.groups().iterator().next()).phase() == ClusterStatus.Phase.STOPPED;
     }
