@@ -2,7 +2,6 @@ package io.muster.mvstore;
 
 import io.muster.spi.BlobStore;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -27,7 +26,7 @@ final class MvBlobs implements BlobStore {
 
     private static final int FILL_PERCENT = 50;
 
-    /** Only a complete, forced file has this name. Older releases delete it like any other. */
+    /** Only a complete file with a checksum has this name. Older releases delete it like any other. */
     private static final String KEPT = "blobs-kept.mv";
 
     private static final String DIGESTS = "digests/";
@@ -62,6 +61,8 @@ final class MvBlobs implements BlobStore {
             Path file = Files.createTempFile(directory, "blobs-", ".mv");
             if (Files.exists(directory.resolve(KEPT))) {
                 Files.move(directory.resolve(KEPT), file, StandardCopyOption.REPLACE_EXISTING);
+                // Values are claimed without being read, and a damaged one would halt its replica later.
+                FileChecksum.removeOrClear(file);
             }
             try (DirectoryStream<Path> stale = Files.newDirectoryStream(directory, "blobs-*.mv")) {
                 for (Path old : stale) {
@@ -179,9 +180,7 @@ final class MvBlobs implements BlobStore {
             }
             store.commit();
             store.close();
-            try (RandomAccessFile written = new RandomAccessFile(file.toFile(), "r")) {
-                written.getFD().sync();
-            }
+            FileChecksum.append(file);
             Files.move(file, file.resolveSibling(KEPT), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | RuntimeException e) {
             LOG.log(System.Logger.Level.DEBUG, "the next start builds the store of closed workflows again", e);

@@ -75,11 +75,14 @@ class KeptStoreTest {
         assertEquals(Receipt.text(7), resultAfterRestart());
 
         Path kept = directory.resolve("blobs-kept.mv");
+        // With a valid checksum, only the use of the body shows that it was reused.
+        FileChecksum.removeOrClear(kept);
         try (MVStore store = MVStore.open(kept.toString())) {
             var bodies = store.openMap("muster-shard-0", MvFile.BY_NUMBER);
             assertEquals(List.of(1L), List.copyOf(bodies.keySet()));
             bodies.put(1L, new byte[] {1});
         }
+        FileChecksum.append(kept);
         assertThrows(IllegalStateException.class, this::resultAfterRestart);
         assertFalse(Files.exists(kept));
         assertEquals(Receipt.text(7), resultAfterRestart());

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,22 @@ class MvBlobsTest {
         Files.write(directory.resolve("blobs-kept.mv"), value(9));
         try (BlobStore blobs = new MvBlobProvider().open(directory)) {
             assertArrayEquals(value(1), blobs.get("g", blobs.putOrClaim("g", 11, value(1))));
+        }
+    }
+
+    @Test
+    void aKeptFileWithOneChangedByteIsBuiltAgain(@TempDir Path place) throws IOException {
+        byte[] body = new byte[100_000];
+        new SplittableRandom(1).nextBytes(body);
+        MvBlobs first = MvBlobs.open(place);
+        first.putOrClaim("g", 7, body);
+        first.closeForReuse();
+        Path kept = place.resolve("blobs-kept.mv");
+        byte[] stored = Files.readAllBytes(kept);
+        stored[stored.length / 2] ^= 1;
+        Files.write(kept, stored);
+        try (MvBlobs second = MvBlobs.open(place)) {
+            assertArrayEquals(body, second.get("g", second.putOrClaim("g", 7, body)));
         }
     }
 }
