@@ -146,6 +146,8 @@ class DataLossScenarioTest {
         cluster.await("it to run", 1_000, follower::running);
         assertNotEquals(held, follower.view(0).journal().durable().last());
         write(cluster, caller, leader, 5);
+        // Until the leader has noticed the loss, the follower still counts as a voter.
+        cluster.converge();
         cluster.await("its vote counts again", 5_000, () -> votes(leader, follower));
         cluster.converge();
         leader.pause(5_000_000);
