@@ -46,15 +46,15 @@ import org.jspecify.annotations.Nullable;
 final class Administrator implements Administration {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
-    /** Between two questions that were refused. */
+    /** The pause before a refused request is repeated. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** A question with less time than this could only turn a refusal into silence. */
+    /** No request is sent with less time left, because its timeout would hide the reason of the last refusal. */
     private static final long LAST_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final Reply SILENCE = new Reply(false, null);
 
-    /** What a leader has said to a motion: without a refusal it has begun, or there is nothing to do. */
+    /** The leader's reply, if one was heard. No refusal means that the change has begun or is not needed. */
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 
     private final NodeComponents parts;
@@ -141,7 +141,7 @@ final class Administrator implements Administration {
         change(changes, deadline(timeout), false);
     }
 
-    /** With {@code begun} something has changed before, for the same call. */
+    /** Changes the members of all groups. {@code begun} is true if the same call has already changed something. */
     private void change(List<MemberChange> changes, long deadline, boolean begun) {
         long distinct = changes.stream().map(MemberChange::id).distinct().count();
         if (distinct != changes.size()) {
@@ -151,14 +151,14 @@ final class Administrator implements Administration {
                 .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
                 .forEach(change -> mover.checkRemovable(change.id()));
         AdminRequest adminRequest = AdminRequest.members(changes);
-        // the lasting ones first, the catalogue among them: what is created from then on begins with the new members
+        // Static groups come first, including the catalog, so that groups created later start with the new members.
         boolean earlier = begun;
         for (LocalGroup unit : parts.table().commonGroups()) {
             until(unit, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
             earlier = true;
         }
         for (LocalGroup unit : parts.groups().values()) {
-            // those that have not taken this node in yet, or have let go of it, follow the catalogue by themselves
+            // Groups of which this node is not a member follow the catalog by themselves.
             if (parts.table().staticGroups().containsValue(unit) || hasLeft(unit)) {
                 continue;
             }
@@ -242,10 +242,10 @@ final class Administrator implements Administration {
     }
 
     /**
-     * Asks, waits, and asks again, until it is so. Who are members is asked at least once even if it seems to be so: an
-     * earlier change, whose caller has not waited for it, may be under way at the leader and undo it.
+     * Repeats a request until it is fulfilled. A membership change is sent at least once even if it appears fulfilled,
+     * because the leader may be processing an earlier change that undoes it.
      *
-     * @param earlier whether the same has begun in other groups
+     * @param earlier whether the same change has begun in other groups
      */
     private void until(
             LocalGroup unit, AdminRequest adminRequest, Predicate<Status> fulfilled, long deadline, boolean earlier) {
@@ -284,7 +284,7 @@ final class Administrator implements Administration {
                 askAt = parts.environment().nanoTime() + pause;
                 if (reply.heard() && refusal == null && !heard) {
                     heard = true;
-                    // what was under way before is committed by now, and this node may not have heard of it
+                    // Earlier changes are committed by now, but this node may not have applied them.
                     known = known(unit, adminRequest, deadline, true);
                     continue;
                 }
@@ -299,11 +299,10 @@ final class Administrator implements Administration {
     }
 
     /**
-     * What is committed now: this node may be behind, and would call done what others have undone since. If it has been
-     * removed nobody answers. Then only its own removal is known to be done.
+     * Catches up with the leader and returns the applied index, so that a stale configuration is not mistaken for the
+     * result. A removed node gets no answer and can confirm only its own removal.
      *
-     * @param begun whether something may have begun, so that no failure may say that nothing has
-     * @return index
+     * @param begun whether the change may have begun, in which case no failure is definite
      */
     private long known(LocalGroup unit, AdminRequest adminRequest, long deadline, boolean begun) {
         long patience = parts.config().timing().electionTimeout().toNanos();
@@ -340,7 +339,7 @@ final class Administrator implements Administration {
                 && members.member(NodeKey.of(parts.config().node().id())) == null;
     }
 
-    /** Whether this node was to be removed, and is. */
+    /** Returns whether the request removes this node and the removal is complete. */
     private boolean leaves(LocalGroup unit, AdminRequest adminRequest) {
         MemberChange own = MemberChange.remove(parts.config().node().id());
         return adminRequest.changes().contains(own) && hasLeft(unit);

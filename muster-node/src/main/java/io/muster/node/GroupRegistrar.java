@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
  */
 final class GroupRegistrar {
     private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
-    /** Between two questions for a name that is not free yet. */
+    /** The pause between attempts to use a name that a deleted group still holds. */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final NodeComponents parts;
@@ -77,13 +77,13 @@ final class GroupRegistrar {
         return ask(name, new GroupCatalog.Create(name, kind, limit(), ended, data()), deadline);
     }
 
-    /** No more than half of those that the log takes: deleted ones end late on a node that was down. */
+    /** Allows at most half of the groups that the log can hold: a node that was down still stores deleted ones. */
     private int limit() {
         int held = LogOptions.groupsMax(parts.config().storage().segmentSize());
         return Math.min(parts.config().limits().groups(), held / 2);
     }
 
-    /** What is listed now, and not a while ago. */
+    /** Returns the catalog after catching up with its leader. */
     private GroupCatalog level(String name, long deadline) {
         list().handle().catchUp(Duration.ofNanos(left(name, deadline)));
         return Objects.requireNonNull(table.catalog());
@@ -120,10 +120,10 @@ final class GroupRegistrar {
         GroupCatalog catalog = level(name, deadline);
         GroupCatalog.Listed known = catalog.groups().get(name);
         if (known == null) {
-            // one that was created before the application brought along another one of its name can still go
+            // Only unlisted names are checked: a created group can be deleted even if a static group now has its name.
             demandFree(name);
         }
-        // perhaps an order that was under way has just created it; if not, it will not do so any more
+        // A create command may be in flight. Deleting id 0 either finds its group or invalidates the command.
         int id = known == null
                 ? ask(name, new GroupCatalog.Delete(name, 0), deadline).id()
                 : known.id();
@@ -134,7 +134,7 @@ final class GroupRegistrar {
     }
 
     private void awaitEnd(String name, int id, GroupCatalog catalog, long deadline) {
-        // until this node has heard of it, it lists the group as it was
+        // The local catalog lists the group until this node has applied the deletion.
         await(
                 name,
                 "it was deleted but has not stopped on a majority",
@@ -151,7 +151,7 @@ final class GroupRegistrar {
         }
     }
 
-    /** By which data members are known in any group. */
+    /** Returns the directory ids that the static groups record, by node key. */
     private Map<Long, Long> data() {
         Map<Long, Long> all = new TreeMap<>();
         for (LocalGroup unit : table.staticGroups().values()) {

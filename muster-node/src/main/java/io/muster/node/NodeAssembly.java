@@ -114,7 +114,7 @@ public final class NodeAssembly {
     private final Host host;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
 
-    /** Whose data lie where they lie by default. */
+    /** Creates an assembly that uses the standard storage. */
     public NodeAssembly(
             MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
         this(config, handlers, Map.of(), schema, environment, Storage.STANDARD);
@@ -187,24 +187,22 @@ public final class NodeAssembly {
         return environment;
     }
 
-    /** Who waits for something, by group. */
+    /** Returns the conditions that callers wait for, by group name. */
     Map<String, Watches> watches() {
         return watches;
     }
 
-    /** Groups that run as long as the node. */
+    /** Returns the names of the static groups. */
     Set<String> groupNames() {
         return handlers.keySet();
     }
 
-    /** Whether there may be others. */
+    /** Returns whether groups can be created at run time. */
     boolean createsGroups() {
         return catalog != null;
     }
 
-    /**
-     * Opens everything and starts the threads, or starts to look for the founders of a cluster that is not there yet.
-     */
+    /** Starts the node. If it must hear from its peers before it opens its log, returns a {@link StartingNode}. */
     public RunningNode start() {
         Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
@@ -245,7 +243,7 @@ public final class NodeAssembly {
         }
     }
 
-    /** A simulated peer cannot answer while this thread waits. */
+    /** Asks the peers for their clusters, except in a simulation, where no peer can answer while this thread waits. */
     private Map<String, ClusterId> survey() {
         HandshakePolicy door = new BootstrapHandshake(true, environment);
         return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null
@@ -266,7 +264,7 @@ public final class NodeAssembly {
         return new StartingNode(this, transport, beginning.apply(transport)).begin();
     }
 
-    /** The data that the others may give to this node again; null if that is for a person to decide. */
+    /** Returns the data directory if it may be repaired from the peers, or null if an operator must decide. */
     private @Nullable OfflineDataDirectory repairable(StorageException damage) {
         Path directory = config.storage().dataDirectory();
         boolean alone = !config.peers().discovered()
@@ -295,10 +293,10 @@ public final class NodeAssembly {
     }
 
     /**
-     * Opens everything and starts the threads.
+     * Opens the storage and the transport, and starts the threads.
      *
-     * @param first gets the node in the first turn of its loop, before that tells anybody of a leader: the calling
-     *     thread may come back later than that
+     * @param first receives the node in the first loop iteration, before any leader is announced; this method may
+     *     return later than that
      */
     RunningNode form(NodeStorage.Origin origin, Consumer<RunningNode> first) {
         Map<String, Integer> ids = GroupIds.of(handlers.keySet());
@@ -326,7 +324,7 @@ public final class NodeAssembly {
         }
     }
 
-    /** What this build can apply, in all groups; nothing if that is more than a handshake holds. */
+    /** Returns the command ids of all groups, or an empty set if they do not fit into a handshake. */
     private Set<Integer> commands() {
         Set<Integer> all = new TreeSet<>();
         handlers.values().forEach(handler -> all.addAll(handler.commands()));

@@ -27,20 +27,7 @@ import java.util.stream.Stream;
 /**
  * The components of a running node.
  *
- * @param config configuration in force
- * @param knownMembers who the members are
- * @param table the groups by name, in the order of the API
- * @param health where the node is in its life
- * @param admission the door for calls
- * @param events where events go
- * @param view what callers see
- * @param counters counters of calls and applies
- * @param threads the threads
- * @param log the log, for its counters
- * @param snapshots the snapshots, for backups
- * @param metadata writes what the node must remember of others
- * @param release lets go of the data directory
- * @param environment clocks and threads
+ * @param release unlocks the data directory
  */
 record NodeComponents(
         MusterConfig config,
@@ -67,19 +54,19 @@ record NodeComponents(
         return view.isAbandoned(group.driver().snapshot());
     }
 
-    /** State of the replicas, as the loop has published it last. */
+    /** Returns the last published status of each group. */
     List<Status> statuses() {
         return statuses(table.all());
     }
 
-    /** The same of the groups that run as long as the node: every member has them, at any time. */
+    /** Returns the statuses of the static groups that every member has. */
     List<Status> staticGroups() {
         return table.commonGroups().stream()
                 .map(unit -> unit.driver().snapshot().status())
                 .toList();
     }
 
-    /** The same of all groups but the placed shards. */
+    /** Returns the statuses of all groups except the placed shards. */
     List<Status> unplaced() {
         return table.all().values().stream()
                 .filter(unit -> !unit.driver().placement().placed())
@@ -108,7 +95,7 @@ record NodeComponents(
                 .toList();
     }
 
-    /** Where members may be dialled, the leaders first. */
+    /** Returns the addresses of the members, leaders first. */
     List<String> endpoints(NodeContext context) {
         List<String> all = new ArrayList<>();
         Stream.concat(statuses().stream().map(Status::leader), knownMembers.members().keySet().stream())

@@ -192,9 +192,7 @@ final class NodeNetwork {
         source.close();
     }
 
-    /**
-     * A later edit of the peer list gives addresses; who votes does not change by it, and whoever edits it must know.
-     */
+    /** Warns if the peer list differs from the members: editing the list changes addresses, but not the voters. */
     void warnAboutPeers(List<String> memberIds) {
         TreeSet<String> named = new TreeSet<>();
         for (MusterConfig.Peer peer : config.peers().list()) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /** A running node: implements the node API and shuts the components down in order. */
 final class NodeRuntime implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** Part of the time of a stop that is spent on calls that are still under way. */
+    /** The fraction of the shutdown timeout that is spent waiting for calls in flight. */
     private static final double DRAIN = 0.7;
 
     private static final long LOOK_NANOS = 1_000_000;
@@ -188,7 +188,7 @@ final class NodeRuntime implements RunningNode {
         }
         long deadline = parts.environment().nanoTime()
                 + parts.config().shutdownTimeout().toNanos();
-        // the rest is for the threads, which must have ended before the directory is free
+        // The remaining time is for the threads, which must end before the directory is unlocked.
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
         health.stopping();
         if (health.failure() == null) {
@@ -201,7 +201,7 @@ final class NodeRuntime implements RunningNode {
         }
         parts.admission().shut(health::refusal);
         if (health.failure() == null) {
-            // calls that were accepted: of callers here, and of other nodes if this one leads
+            // Waits for accepted calls, both local and forwarded.
             await(this::busy, drained);
         }
         stopThreads(deadline);
@@ -219,7 +219,7 @@ final class NodeRuntime implements RunningNode {
         });
     }
 
-    /** Lets others lead, so that they need not find out that this node is gone. Callers here go on meanwhile. */
+    /** Transfers all leaderships, so that the peers need not wait for a timeout. Local calls continue meanwhile. */
     private void handOver(long deadline) {
         Set<LocalGroup> led = ConcurrentHashMap.newKeySet();
         for (LocalGroup unit : parts.groups().values()) {
@@ -253,15 +253,15 @@ final class NodeRuntime implements RunningNode {
     }
 
     /**
-     * Until the end of a change the old voters need a majority of their own (thesis, section 4.3): two that become
-     * three would be left without one, though the operator sees three.
+     * Returns whether a joint configuration is in effect. It needs a majority of the old voters too (Raft thesis,
+     * section 4.3), so stopping a node while two voters become three would lose the quorum.
      */
     private static boolean changesVoters(Status seen) {
         return seen.membership().electorate().joint()
                 || seen.committed().electorate().joint();
     }
 
-    /** For what takes a few round trips if the others are there. */
+    /** Waits at most one election timeout, for work that needs only a few round trips. */
     private void awaitBriefly(BooleanSupplier busy, long deadline) {
         long enough = parts.environment().nanoTime()
                 + parts.config().timing().electionTimeout().toNanos();
@@ -335,7 +335,7 @@ final class NodeRuntime implements RunningNode {
 
     /** Waits on the stopping thread while the condition holds, until a deadline. */
     private void pollUntil(BooleanSupplier busy, long until) {
-        // a stop in order is worth its time also to a thread that was interrupted, but must not spin for it
+        // An interrupted thread still stops the node in order. The flag is cleared so that parking does not spin.
         boolean interrupted = Thread.interrupted();
         while (busy.getAsBoolean() && until - parts.environment().nanoTime() > 0) {
             parts.environment().park(this, LOOK_NANOS);

@@ -50,11 +50,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** How often each group is looked at: a heartbeat is five ticks or more, and nothing of this changes faster. */
+    /** The ticks between checks of a group. No checked value changes faster than the heartbeat, five ticks or more. */
     private static final int LOOK_TICKS = 5;
-    /** Most groups that are asked for their members in one tick, on average. */
+    /** The maximum average number of groups whose membership is read per tick. */
     private static final int FOLLOWS_MAX = 100;
-    /** Most groups that are looked at in one tick. */
+    /** The maximum number of groups that are checked per tick. */
     private static final int LOOKS_MAX = 64;
 
     /** The queue of the listeners holds no more events than this. */
@@ -66,7 +66,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     private final NodeHealth health;
     private final CallLimiter admission;
     private final EventHub events;
-    // why each group was not ready when it was last looked at; "" if it was
+    // Why each group was not ready at its last check; empty if it was ready.
     private final Map<String, String> reasons = new TreeMap<>();
     private final @Nullable Discovery discovery;
     private boolean refreshed;
@@ -112,7 +112,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
                 : null;
     }
 
-    /** Told before the threads start; the keeper is null if no groups can be created. */
+    /** Called before the threads start. The reconciler is null if groups cannot be created. */
     void begin(NodeComponents all, @Nullable GroupReconciler groups, @Nullable ShardDirectory shards) {
         directory = shards;
         parts = all;
@@ -123,7 +123,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         follow(all, 0);
     }
 
-    /** Looks up who the members are now, and connects with them. */
+    /** Updates the known members and connects to them. */
     private void follow(NodeComponents all, long now) {
         all.knownMembers()
                 .follow(all.groups().values().stream()
@@ -137,7 +137,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
     public void ticked(long now) {
         if (parts != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
             follow(parts, now);
-            // all groups are asked: while one after the other changes, that must not be all that this node does
+            // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
         peerAdmission.tick(now);
@@ -184,7 +184,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         }
     }
 
-    /** Takes what discovery has found, and now and then asks again who is at the addresses without a known node. */
+    /** Takes the results of discovery, and periodically probes the addresses whose node is unknown. */
     private void discover(long now) {
         Discovery name = discovery;
         List<PeerAddress> found = name == null ? null : name.poll(now);
@@ -196,7 +196,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
                 addresses.askSilent(failureDetector::alive);
             }
             refreshed = true;
-            // whoever is no member yet asks to be one, in all groups
+            // A node keeps asking to join until it is a member of all groups.
             boolean joins = parts != null && peerAdmission.joins();
             boolean asks =
                     joins || (parts != null && parts.knownMembers().members().isEmpty());
@@ -218,9 +218,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         }
     }
 
-    /** Tells what has changed about a group since the last tick. */
+    /** Checks one group and publishes the changes since its last check. */
     private void look(String name, LocalGroup unit, long now) {
-        // a round over many groups takes some ticks, in which one may be deleted
+        // Checking all groups takes several ticks, so this one may have been deleted.
         if (parts == null || !unit.equals(parts.groups().get(name))) {
             return;
         }
@@ -271,7 +271,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         return health.refusal(id);
     }
 
-    /** A part has failed: ends the node's part in the cluster. On any thread. */
+    /** Halts the node because a component has failed. Any thread may call this. */
     void fail(NodeHealth.Part part, Throwable thrown) {
         if (!health.fail(part, thrown) || parts == null) {
             return;
@@ -293,7 +293,7 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
             case LOG -> events.publish(new ClusterEvent.StorageFailed(group, term, self, text));
             case APPLIER -> events.publish(new ClusterEvent.ApplyHalted(group, term, self, text));
             case NODE -> {
-                // the next line says it all
+                // The NodeNotReady event below is sufficient.
             }
         }
         events.publish(new ClusterEvent.NodeNotReady(group, term, self, text));
@@ -322,7 +322,9 @@ final class NodeSupervisor implements NodeLoop.Life, FailureDetector.Listener {
         ClusterEvent event(String group, long term, String member);
     }
 
-    /** Not for groups that were created: a thousand of them would say the same, and hold up the loop meanwhile. */
+    /**
+     * Publishes an event for each static group. Thousands of created groups would only repeat it and delay the loop.
+     */
     private void forEachGroup(AboutMember about, long peer) {
         if (parts != null) {
             String known = parts.knownMembers().nameOf(peer);

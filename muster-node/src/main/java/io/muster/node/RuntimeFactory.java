@@ -34,11 +34,7 @@ public final class RuntimeFactory implements NodeFactory {
         this(NodeEnvironment.REAL);
     }
 
-    /**
-     * Makes nodes on something else than files, sockets and threads.
-     *
-     * @param environment of all nodes that it starts
-     */
+    /** Creates a factory whose nodes use the given environment, such as a simulation. */
     public RuntimeFactory(NodeEnvironment environment) {
         this.environment = environment;
     }

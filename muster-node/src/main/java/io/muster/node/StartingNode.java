@@ -233,7 +233,7 @@ final class StartingNode implements RunningNode {
         return assembly.telemetry();
     }
 
-    /** Only now, when whoever hears of it and asks this node gets the answers of the other one. */
+    /** Publishes NodeBegun. Called after delegation is set up, so that a listener's calls reach the running node. */
     private void tellBegun(RunningNode node) {
         for (String group : node.groups()) {
             long term = node.glance(group).term();
@@ -253,7 +253,7 @@ final class StartingNode implements RunningNode {
     public void close() {
         closing = true;
         worker.stop();
-        // whatever it has begun to open belongs to it until it is through; after the deadline it closes that itself
+        // The worker owns what it is opening. If it misses the deadline, it closes the node itself.
         if (!worker.join(assembly.config().shutdownTimeout().toNanos())) {
             LOG.log(
                     Level.WARNING,
@@ -268,7 +268,7 @@ final class StartingNode implements RunningNode {
         }
     }
 
-    /** Takes the place of the loop until there is one. */
+    /** Runs the startup phase until the event loop exists. */
     private final class Asking implements Duty {
         private boolean listens = true;
 
@@ -287,7 +287,7 @@ final class StartingNode implements RunningNode {
                 missing = beginning.missing();
                 watches().forEach(Watches::look);
                 if (origin.isPresent()) {
-                    // the node that comes of it listens at the same address
+                    // Frees the port for the running node.
                     close();
                     RunningNode node = closing ? null : assembly.form(origin.get(), formed -> opened = formed);
                     opened = node;
@@ -323,7 +323,7 @@ final class StartingNode implements RunningNode {
         }
     }
 
-    /** A group of a node that has no cluster yet; looks for the real one at each call. */
+    /** A group handle that refuses calls until the node runs, and then delegates to the real group. */
     private final class Waiting implements Group {
         private final String name;
         private final @Nullable ClientSession session;

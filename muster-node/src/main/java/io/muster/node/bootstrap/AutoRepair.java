@@ -42,21 +42,13 @@ public final class AutoRepair implements StartupPhase {
     private final Set<PeerAddress> configured = new LinkedHashSet<>();
     private List<PeerAddress> found = List.of();
     private List<PeerAddress> told = List.of();
-    // of the present round: which voters have this node for a member, and how many there are
+    // The voters that have confirmed this node's membership in the current round, and the number of all voters.
     private final Set<String> well = new TreeSet<>();
     private int voters;
     private boolean asked;
     private long askedAt;
 
-    /**
-     * Knows whom to ask.
-     *
-     * @param damage why the data could not be opened
-     * @param data what is to be put aside
-     * @param cluster to which these data belong
-     * @param transport of a node that has no cluster yet
-     * @param discovery where more addresses come from, null if from nowhere
-     */
+    /** Creates a repair. {@code discovery} is null if none is configured. */
     public AutoRepair(
             MusterConfig config,
             StorageException damage,
@@ -102,7 +94,7 @@ public final class AutoRepair implements StartupPhase {
         return Optional.of(NodeStorage.Origin.joining(cluster));
     }
 
-    /** Answers of an earlier round do not count: who gave them may be gone. */
+    /** Starts a new round. Earlier answers are discarded, because their senders may have failed since. */
     private void ask() {
         Set<PeerAddress> all = new LinkedHashSet<>(configured);
         all.addAll(found);

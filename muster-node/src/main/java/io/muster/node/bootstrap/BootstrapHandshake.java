@@ -30,7 +30,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         this.environment = environment;
     }
 
-    /** Whether a node joins a cluster that others found: a founder votes from the first entry on. */
+    /** Returns whether the node must join an existing cluster. A learner must, because all initial members vote. */
     public static boolean joins(MusterConfig config) {
         return config.membership().join() || !config.membership().votes();
     }
@@ -56,7 +56,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         return !labels.isEmpty();
     }
 
-    /** So many founders are known by now, this node included. */
+    /** Sets the number of initial voters known so far, including this node. */
     void counts(int initialVoters) {
         known = initialVoters;
     }
@@ -66,7 +66,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 
-    /** Who is refused by whom, to be put behind a reason; empty if nobody is. */
+    /** Returns the recent handshake rejections as a suffix for a message; empty if there are none. */
     String rejections() {
         return rejections.text(environment.nanoTime());
     }

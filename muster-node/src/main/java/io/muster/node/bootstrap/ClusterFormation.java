@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class ClusterFormation implements StartupPhase {
-    /** Between two questions to the same node, which may have a cluster by now. */
+    /** The pause between probes of the same node, which may have joined a cluster meanwhile. */
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** Whoever has not answered for that long may be somebody else by now. */
+    /** An answer expires after this time, because another node may have taken over the address. */
     private static final long LASTS_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** For so many election timeouts nothing new was heard: who is silent now is not about to start. */
+    /** After this many election timeouts without a change, addresses that do not answer count as stale. */
     private static final int GONE_AFTER = 5;
 
     private final MusterConfig config;
@@ -52,35 +52,27 @@ public final class ClusterFormation implements StartupPhase {
     private final @Nullable Discovery discovery;
     private Set<PeerAddress> listed;
     private boolean lookedUp;
-    // who has answered last at an address that is listed
+    // The latest answer from each listed address.
     private final Map<PeerAddress, Answer> heard = new HashMap<>();
     private long changedAt;
     private long askAt;
     private boolean asked;
-    // a cluster that somebody who has answered belongs to, since when that is known, and whether this node is in it
+    // The cluster that a peer has reported, when it was first reported, and whether this node is a member.
     private ClusterId cluster = ClusterId.UNKNOWN;
     private long knownSince;
     private boolean member;
     private long now;
 
     /**
-     * What a node has said last.
+     * The latest answer of a node.
      *
-     * @param id its id
-     * @param founds whether it counts among the founders
-     * @param counts how many of them it knows, 0 if it does not say
+     * @param founds whether it may be an initial voter
+     * @param counts how many initial voters it knows, or 0 if it does not say
      * @param restores whether it holds a backup to restore
-     * @param at when that was
      */
     private record Answer(String id, boolean founds, int counts, boolean restores, long at) {}
 
-    /**
-     * Knows what is configured.
-     *
-     * @param transport of a node that has no cluster yet
-     * @param door of that transport
-     * @param discovery where more addresses come from, null if from nowhere
-     */
+    /** Creates a formation from the configured peers. {@code discovery} is null if none is configured. */
     public ClusterFormation(
             MusterConfig config, Transport transport, BootstrapHandshake door, @Nullable Discovery discovery) {
         this.config = config;
@@ -143,7 +135,7 @@ public final class ClusterFormation implements StartupPhase {
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
             return Optional.of(ours ? initialVoters : NodeStorage.Origin.joining(cluster));
         }
-        // a founder waits for the other founders, but not for those who will never answer
+        // An initial voter waits for the other initial voters only for a limited time.
         long patience = 2 * config.timing().electionTimeout().toNanos();
         return cluster.known() && (!member || now - knownSince > patience)
                 ? Optional.of(NodeStorage.Origin.joining(cluster))
@@ -170,7 +162,9 @@ public final class ClusterFormation implements StartupPhase {
                 : all;
     }
 
-    /** Only a minority can be left out: the others could do the same. */
+    /**
+     * Returns whether to ignore the addresses that do not answer. They must be a minority, or two clusters could form.
+     */
     private boolean restIsGone() {
         long patience = GONE_AFTER * config.timing().electionTimeout().toNanos();
         int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
@@ -181,7 +175,7 @@ public final class ClusterFormation implements StartupPhase {
         return heard.values().stream().anyMatch(answer -> answer.id.equals(id));
     }
 
-    /** A file may name the others only, and says all at once; any other source lists one after the other. */
+    /** Returns whether discovery lists this node. A file need not, because it lists all peers at once. */
     private boolean isListed() {
         return lookedUp
                 && (config.peers().discoveryFile() != null

@@ -7,13 +7,13 @@ import java.util.Optional;
 /** What a node waits for before it can open its log. Not thread-safe. */
 public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, RestoreFormation, AutoRepair {
     /**
-     * Looks at what has been answered, and asks whoever is to be asked.
+     * Evaluates the answers so far and sends the probes that are due.
      *
      * @param now monotonic time in nanoseconds
-     * @return where this node belongs, as soon as it can open its data
+     * @return how this node enters its cluster, or empty while it must wait
      */
     Optional<NodeStorage.Origin> turn(long now);
 
-    /** What is missing, in words. */
+    /** Describes what the node is waiting for. */
     String missing();
 }

@@ -27,7 +27,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
             this.failure = failure;
         }
 
-        /** Makes the future show this outcome. */
+        /** Completes the future with this outcome. */
         @Override
         public void run() {
             if (failure != null) {
@@ -98,7 +98,9 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    /** Waits here, without the detour of a second thread, if nobody else does. */
+    /**
+     * Parks until the outcome is settled and completes the future on this thread, unless another thread already waits.
+     */
     private void await(long nanos) throws InterruptedException {
         if (isDone()) {
             return;
@@ -167,7 +169,7 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    // A caller may also end its own future, by hand, by cancelling or by orTimeout: whoever waits must see that.
+    // Also wakes the waiting thread, because a caller may complete, cancel or time out the future itself.
 
     @Override
     public boolean complete(@Nullable T value) {

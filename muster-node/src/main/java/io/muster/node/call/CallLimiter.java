@@ -43,26 +43,26 @@ public final class CallLimiter {
     }
 
     /**
-     * Lets a call in, or refuses it at once.
+     * Admits a call, or refuses it without waiting.
      *
-     * @return null if it is in and must {@link #leave}, else why not
+     * @return null if the call is admitted and must {@link #leave}, otherwise the refusal
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id) {
         MusterException refusal = ask(size, id);
         if (refusal instanceof OverloadedException) {
             refused.incrementAndGet();
-            // for a moment it may have held bytes that a waiter could have had
+            // The refused call may briefly have reserved bytes that a waiting caller needs.
             wakeOne();
         }
         return refusal;
     }
 
     /**
-     * Lets a call in, and waits for room until a time, unless {@code muster.limits.when-full} says otherwise. As many
-     * may wait as may be inside; whoever is above that is refused at once.
+     * Admits a call, waiting for capacity unless {@code muster.limits.when-full} forbids that. The limit on calls in
+     * flight also bounds the waiting callers; further ones are refused at once.
      *
      * @param deadline in nanoseconds
-     * @return null if it is in and must {@link #leave}, else why not
+     * @return null if the call is admitted and must {@link #leave}, otherwise the refusal
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id, long deadline) {
         if (!waits) {
@@ -83,7 +83,7 @@ public final class CallLimiter {
         lock.lock();
         try {
             while (true) {
-                // whoever leaves looks for waiters afterwards, so it sees this one or this one sees the room
+                // No signal is lost: a finishing call frees its capacity before it checks for waiters.
                 MusterException refusal = ask(size, id);
                 long left = deadline - environment.nanoTime();
                 if (!(refusal instanceof OverloadedException) || left <= 0) {
@@ -97,7 +97,7 @@ public final class CallLimiter {
                 }
             }
         } finally {
-            // there may be room for another one, and whoever was woken and goes must pass that on
+            // Passes the signal on, because there may be capacity for another waiter.
             room.signal();
             lock.unlock();
         }
@@ -118,7 +118,7 @@ public final class CallLimiter {
         return null;
     }
 
-    /** Takes some of a bound if it is there; one alone may be larger than the bound. */
+    /** Reserves an amount if it fits within the limit. A single reservation may exceed the limit. */
     private static boolean take(AtomicLong taken, long more, long max) {
         while (true) {
             long before = taken.get();
@@ -171,7 +171,7 @@ public final class CallLimiter {
         return refused.get();
     }
 
-    /** How many wait in front of the door. */
+    /** Returns the number of callers that wait for capacity. */
     int waiting() {
         return waiting.get();
     }

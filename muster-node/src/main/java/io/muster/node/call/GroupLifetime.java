@@ -17,7 +17,7 @@ public final class GroupLifetime {
         this.group = group;
     }
 
-    /** Loop only. */
+    /** Marks the group as deleted. Only the event loop calls this. */
     public void end() {
         over = true;
     }
@@ -26,14 +26,14 @@ public final class GroupLifetime {
         return over;
     }
 
-    /** Why a call cannot be answered any more; null if it can. */
+    /** Returns the failure for a call to the deleted group, or null if the group still exists. */
     public @Nullable GroupException gone(@Nullable CommandId call) {
         return over ? deleted(group, call) : null;
     }
 
     /**
-     * Answers a call that was just handed to the loop, if nobody else will: once this is over the loop takes no more,
-     * and soon does not know the group. What it has taken before may be in a log, and only the loop can say.
+     * Fails a queued call if the group was deleted before the event loop took the call. A call that the loop has taken
+     * may be in a log, so only the loop can decide its outcome.
      */
     public void answer(WriteCall call) {
         if (over && call.order == 0) {
@@ -41,7 +41,7 @@ public final class GroupLifetime {
         }
     }
 
-    /** Answers what has reached the group when this was over. Loop only. */
+    /** Refuses a request that arrived after the deletion. Only the event loop calls this. */
     public void refuse(Request request) {
         switch (request) {
             case WriteCall call -> call.fail(deleted(group, call.id));

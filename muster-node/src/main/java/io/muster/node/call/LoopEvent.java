@@ -36,7 +36,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** A batch was applied; these waiters are the loop's to answer. */
+    /** A batch was applied, and the event loop must answer the listed calls. */
     public static final class Applied extends LoopEvent {
         public final long index;
         public final List<AppliedCall> settled;
@@ -55,7 +55,7 @@ public abstract sealed class LoopEvent extends Mailbox.Item {
         }
     }
 
-    /** A snapshot of the own state is durable. */
+    /** A snapshot of the local state is durable. */
     public static final class SnapshotTaken extends LoopEvent {
         public final SnapshotMark mark;
         public final long retain;

@@ -15,26 +15,26 @@ import org.jspecify.annotations.Nullable;
  * opens a new session and the old one expires. Thread-safe.
  */
 public final class NodeSession {
-    /** Less than the replicas keep of a session, so that nothing open is ever forgotten there. */
+    /** Smaller than the window that replicas keep, so that they never discard the result of an unanswered call. */
     public static final int WINDOW = 1 << 15;
 
     private static final int BLOCK = 1 << 9;
 
     /**
-     * Answers to the newest numbers stay on the replicas although they have arrived, so that a caller who sends an id
-     * again right after its answer gets the same one.
+     * The number of newest results that replicas keep even after delivery, so that an immediate retry with the same id
+     * gets the same result.
      */
     public static final int KEPT = 64;
 
-    /** How far the replicas know this session. */
+    /** The state of this session on the replicas. */
     public enum State {
-        /** Nobody was told. */
+        /** Not registered yet. */
         NEW,
-        /** A call that opens it is on its way. */
+        /** The command that opens the session is in flight. */
         OPENING,
-        /** All replicas know it, or will when they have applied this far. */
+        /** The command that opens the session is committed. */
         OPEN,
-        /** It expired, and is gone for good. */
+        /** The session has expired and cannot be reopened. */
         GONE
     }
 
@@ -44,10 +44,11 @@ public final class NodeSession {
 
     private final AtomicLong next = new AtomicLong(1);
     private final AtomicLong floor = new AtomicLong(1);
-    // in each place the newest number that has it: itself once it is resolved, negative once it is claimed; only newer
-    // numbers take its place, so that a late second resolution cannot count for another number
+    // A ring of sequence numbers, negative when claimed and positive when resolved. Only a newer number may overwrite a
+    // slot, so a late duplicate cannot resolve another call.
     private final AtomicReferenceArray<@Nullable AtomicLongArray> places =
-            new AtomicReferenceArray<>(WINDOW / BLOCK); // made when they are used: a node may have many idle groups
+            new AtomicReferenceArray<>(WINDOW / BLOCK); // Blocks are allocated on first use, because a node may have
+                                                        // many idle groups.
 
     NodeSession(long id) {
         this.id = id;
@@ -70,7 +71,7 @@ public final class NodeSession {
         }
     }
 
-    /** The answer to a number has arrived, or nobody will ever ask for it again. */
+    /** Marks a sequence number as answered or abandoned. */
     public void resolve(long number) {
         AtomicLongArray block = block(number);
         int place = (int) (number % BLOCK);
@@ -95,9 +96,9 @@ public final class NodeSession {
     }
 
     /**
-     * Takes a number for its first use: until then nobody can have sent a command under it.
+     * Claims a sequence number for its first use, which proves that no command was sent with it before.
      *
-     * @return false if it was used before, or is not one of those that were drawn and are open
+     * @return false if the number was used before or is outside the window
      */
     public boolean claim(long number) {
         AtomicLongArray block = block(number);
@@ -106,7 +107,7 @@ public final class NodeSession {
         return open(number) && number > Math.abs(seen) && block.compareAndSet(place, seen, -number);
     }
 
-    /** Moves the floor up to the lowest number that is not resolved, or one of the newest. */
+    /** Advances the floor to the lowest unresolved number, but keeps the newest {@link #KEPT} numbers. */
     public void advance() {
         long at = floor.get();
         while (at < next.get() - KEPT && block(at).get((int) (at % BLOCK)) == at) {
@@ -115,7 +116,7 @@ public final class NodeSession {
         }
     }
 
-    /** Answers to all numbers below have arrived. */
+    /** Returns the sequence number below which all calls have been answered. */
     public long ackBelow() {
         return floor.get();
     }

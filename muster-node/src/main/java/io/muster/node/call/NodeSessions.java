@@ -32,15 +32,10 @@ public final class NodeSessions {
         return current;
     }
 
-    /**
-     * An id, and the session that it is of.
-     *
-     * @param session a session of this node
-     * @param id of one logical call
-     */
+    /** A command id and its session. */
     public record Drawn(NodeSession session, CommandId id) {}
 
-    /** Draws an id that nobody else has. */
+    /** Allocates a unique command id. */
     public Drawn draw() {
         while (true) {
             NodeSession session = current;
@@ -59,21 +54,21 @@ public final class NodeSessions {
         }
     }
 
-    /** A call was refused before it got to the loop: its caller may repeat it for a while, so its id stays open. */
+    /** Records a call that was refused before it reached the loop. A retryable id stays reserved for a while. */
     public void refused(@Nullable NodeSession session, CommandId id, boolean retryable) {
         if (session != null && !(retryable && refused.offer(new Drawn(session, id)))) {
             session.resolve(id.sequence());
         }
     }
 
-    /** Takes what was refused since the last call. */
+    /** Drains the ids that {@link #refused} has recorded. */
     public void takeRefused(Consumer<Drawn> scheduler) {
         for (Drawn next = refused.poll(); next != null; next = refused.poll()) {
             scheduler.accept(next);
         }
     }
 
-    /** Draws an id and uses it at once: whoever brings it later repeats that call. */
+    /** Allocates and claims an id, so that any later call with it counts as a retry. */
     public Drawn drawForUse() {
         Drawn drawn = draw();
         boolean first = drawn.session().claim(drawn.id().sequence());

@@ -5,20 +5,20 @@ import org.jspecify.annotations.Nullable;
 
 /** A read that waits until this node has applied enough entries. */
 public final class ReadCall extends Request {
-    /** What it waits for. */
+    /** The condition that a read waits for. */
     public enum Need {
-        /** A round of the quorum that begins after it came, and all that was committed then is applied here. */
+        /** A quorum confirms the commit index after the read has arrived, and this node applies that index. */
         QUORUM,
-        /** The same round without the wait for this node's state. It sets {@link #commitIndex}. */
+        /** Like {@link #QUORUM}, but only sets {@link #commitIndex} and does not wait until it is applied. */
         COMMIT_INDEX,
-        /** The same by the word of a leader that has a lease. */
+        /** Like {@link #QUORUM}, but a leader with a lease may answer alone. */
         LEADER,
         /**
-         * An index that was committed when the read began, as its session says. If this node does not know of that yet,
-         * it asks the quorum: that brings the news sooner than the next heartbeat, and shows what was made up.
+         * This node applies the index that the client's session has seen. If that index is not known to be committed,
+         * the quorum is asked, which is faster than the next heartbeat and detects a forged token.
          */
         SEEN,
-        /** An index is applied here. */
+        /** This node applies a given index. */
         INDEX
     }
 

@@ -22,7 +22,7 @@ public final class RefusalMapper {
 
     private RefusalMapper() {}
 
-    /** The exception of a refusal, for the one who has to give up on it. */
+    /** Converts a refusal to the exception that the caller gets. */
     public static MusterException of(
             Refusal refusal, @Nullable CommandId id, LongFunction<@Nullable String> nameOf, Duration election) {
         return switch (refusal) {
@@ -62,7 +62,7 @@ public final class RefusalMapper {
                 id);
     }
 
-    /** What every replica says of bytes that no build can have meant. */
+    /** Returns the rejection of bytes that are not a valid command in any release. */
     public static CommandRejectedException noCommand(@Nullable CommandId id) {
         return new CommandRejectedException(
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
@@ -73,12 +73,12 @@ public final class RefusalMapper {
         return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
     }
 
-    /** The exception behind a text from the leader. */
+    /** Rebuilds an exception from the leader's message. */
     public static MusterException parse(String text, @Nullable CommandId id, Duration election) {
         return parse(text, "the leader says: ", id, election);
     }
 
-    /** The refusal of one call, said of another one that has waited for the same reason. */
+    /** Copies a refusal for another call that fails for the same reason. */
     public static MusterException again(
             MusterException refusal, String how, @Nullable CommandId id, Duration election) {
         String text = text(refusal);

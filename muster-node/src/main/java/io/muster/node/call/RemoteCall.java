@@ -6,6 +6,6 @@ package io.muster.node.call;
  * <p>It is answered once and never forwarded again, so calls cannot loop.
  *
  * @param peer node key of the asking node
- * @param token its name for the call
+ * @param token identifies the call on that node
  */
 public record RemoteCall(long peer, long token) implements Waiter {}

@@ -10,7 +10,7 @@ public abstract sealed class Request extends Mailbox.Item permits WriteCall, Rea
         this.group = group;
     }
 
-    /** Something to run on the loop: the life cycle speaks with it this way. */
+    /** A task to run on the event loop. */
     public static final class Run extends Request {
         public final Runnable task;
 

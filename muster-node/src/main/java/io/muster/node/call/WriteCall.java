@@ -26,21 +26,21 @@ public final class WriteCall extends Request implements Waiter {
     public volatile byte[] envelope;
 
     public volatile CommandId id;
-    /** Session of this node, null if the caller brought the id of another. */
+    /** This node's session, or null if the caller supplied an id of another session. */
     public volatile @Nullable NodeSession session;
 
     /**
-     * Whether the id was drawn for this call alone, so that it may get another one while it has certainly no outcome.
+     * Whether the id was allocated for this call, and so may be replaced while the call has certainly had no effect.
      */
     public final boolean ownId;
 
     public final long deadline;
     public final boolean forward;
-    /** The caller's own key. */
+    /** The caller's idempotency key, if any. */
     public final @Nullable String key;
 
     public final CallFuture<CommandResult> future;
-    // the place is free before the caller hears of it: else its next call could find its own place taken
+    // Separate from the future, so that capacity is released before the caller can make its next call.
     private volatile int over;
     private final @Nullable CallLimiter admission;
 
@@ -48,7 +48,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long order;
 
-    /** Name of the attempt that another node has, 0 if there is none. */
+    /** Identifies the forwarded attempt; 0 if there is none. */
     @ConfinedTo("loop")
     public long token;
 
@@ -56,18 +56,18 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public long peer;
 
-    /** An attempt may be in a log, and nothing was heard of it. */
+    /** Whether an attempt with an unknown outcome may be in a log. */
     @ConfinedTo("loop")
     public boolean ambiguous;
 
     /** Whether the envelope has been proposed or forwarded. */
     @ConfinedTo("loop")
     public boolean attempted;
-    /** An attempt is on its way. */
+    /** Whether an attempt is in flight. */
     @ConfinedTo("loop")
     public boolean underway;
 
-    /** Not before this time is there another attempt. */
+    /** The earliest time of the next attempt. */
     @ConfinedTo("loop")
     public long retryAt;
 
@@ -78,13 +78,7 @@ public final class WriteCall extends Request implements Waiter {
     @ConfinedTo("loop")
     public @Nullable MusterException refusal;
 
-    /**
-     * A call that was admitted.
-     *
-     * @param options what its attempts need
-     * @param future settled with its outcome
-     * @param admission told when it is over; null for calls of the node's own
-     */
+    /** Creates an admitted call. The limiter is null for the node's internal calls. */
     public WriteCall(int group, Options options, CallFuture<CommandResult> future, @Nullable CallLimiter admission) {
         super(group);
         this.future = future;
@@ -101,16 +95,14 @@ public final class WriteCall extends Request implements Waiter {
     }
 
     /**
-     * What a call is made of.
+     * The parameters of a write.
      *
-     * @param kind COMMAND, or SESSION for the call that opens one
-     * @param envelope without a time, given away
-     * @param id of the logical call
-     * @param session its session if this node owns it
-     * @param ownId whether nobody else knows the id
-     * @param deadline in nanoseconds
-     * @param forward whether another node may lead
-     * @param key the caller's own key, null for none
+     * @param kind COMMAND, or SESSION for the call that opens a session
+     * @param envelope has no timestamp yet; the call takes ownership
+     * @param session null unless the id belongs to a session of this node
+     * @param ownId whether the id was allocated for this call alone
+     * @param forward whether the call may be forwarded to another node
+     * @param key the idempotency key, or null
      */
     @SuppressWarnings("ArrayRecordComponent")
     public // never compared

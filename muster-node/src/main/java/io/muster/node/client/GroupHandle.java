@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It encodes and checks a call on the caller's thread and passes it to the event loop.
  */
 public final class GroupHandle implements Group {
-    /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
+    /** How long a caller waits beyond its deadline, in case the event loop is stuck and does not fail the call. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final int id;
@@ -98,7 +98,7 @@ public final class GroupHandle implements Group {
         this.status = status;
     }
 
-    /** What positions of clients belong to: for a group that may have had namesakes each of them is a cluster apart. */
+    /** Returns the cluster id for session tokens. It differs for each created group, because names can be reused. */
     private static UUID clusterOf(GroupContext groupContext) {
         UUID cluster = groupContext.node().cluster();
         return groupContext.id() > 0
@@ -133,7 +133,7 @@ public final class GroupHandle implements Group {
         return await(write(command, options, Entry.FOREIGN_WAITING), options.timeout());
     }
 
-    /** How a command comes in: whether its bytes are to be checked, and whether its caller may wait at the door. */
+    /** How a command is submitted: whether its bytes need validation, and whether the caller may wait for capacity. */
     private enum Entry {
         FOREIGN(true, false),
         FOREIGN_WAITING(true, true),
@@ -151,7 +151,7 @@ public final class GroupHandle implements Group {
         }
     }
 
-    /** The id of a call, its session if that is the present one of this node, and whether nothing was sent under it. */
+    /** The id of a call, its session if that is this node's current one, and whether the id is unused so far. */
     private record Name(@Nullable NodeSession session, CommandId id, boolean fresh) {}
 
     /** A write that is under way, or was refused. */
@@ -202,11 +202,11 @@ public final class GroupHandle implements Group {
         if (current.id != given.session()) {
             return new Name(null, given, false);
         }
-        // an id from newCommand() that is used for the first time is as good as one drawn here
+        // The first use of an id from newCommand() is treated like a newly allocated id.
         return new Name(current, given, current.claim(given.sequence()));
     }
 
-    /** What is wrong with the bytes themselves; looked at before anything is made of them. */
+    /** Validates the size and the encoding of a command. Returns the refusal, or null if it is valid. */
     private @Nullable MusterException fault(byte[] command, CommandId callId, Entry entry) {
         if (command.length > config.limits().commandSize()) {
             return RefusalMapper.tooLarge(command.length, config.limits().commandSize(), callId);
@@ -260,7 +260,7 @@ public final class GroupHandle implements Group {
     }
 
     private MusterException full(@Nullable CommandId callId) {
-        // closed for good if the node has stopped meanwhile, and then the door says so
+        // The queue also refuses calls after a stop. In that case the limiter supplies the reason.
         MusterException shut = admission.enter(0, callId);
         if (shut != null) {
             return shut;
@@ -290,7 +290,7 @@ public final class GroupHandle implements Group {
         }
     }
 
-    /** What a call that has failed ended with. */
+    /** Unwraps the failure of a call. */
     static MusterException thrown(ExecutionException e) {
         if (e.getCause() instanceof MusterException failure) {
             return failure;

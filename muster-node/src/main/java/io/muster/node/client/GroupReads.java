@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * cannot decide it, so most reads below LINEARIZABLE involve no other thread. A waiting read holds no lock.
  */
 public final class GroupReads {
-    /** How much later than the loop a caller gives up by itself: only if the loop is stuck. */
+    /** How long a caller waits beyond its deadline, in case the event loop is stuck and does not fail the read. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** What a read outside of a session has seen. */
+    /** The session index of a read that has no session. */
     static final long NO_SESSION = -1;
 
     private final int group;
@@ -60,9 +60,9 @@ public final class GroupReads {
     private final AtomicLong levelRenewed = new AtomicLong(Long.MIN_VALUE);
 
     /**
-     * Reads nothing yet.
+     * Creates the read path of a group.
      *
-     * @param refusal why the state cannot be read at all now, null if it can
+     * @param refusal supplies the reason why the state cannot be read, or null if it can
      */
     public GroupReads(
             GroupContext groupContext,
@@ -82,18 +82,18 @@ public final class GroupReads {
         this.refusal = refusal;
     }
 
-    /** One read, until it has its answer. */
+    /** The state of one read in progress. */
     private final class Reading<T extends @Nullable Object> {
         private final Consistency level;
         private final long deadline;
         private final long maxNanos;
         private final long seen;
         private final Supplier<T> query;
-        // a question that was asked after this read began has been answered
+        // Whether the loop has answered a request that was made after this read began.
         private boolean confirmed;
-        // a lease has ended before the answer was there: the quorum decides
+        // Whether the lease expired during the read, so that the quorum must confirm it.
         private boolean outlived;
-        // the present proof ends at a time
+        // Whether the permission to read expires, and when.
         private boolean ends;
         private long until;
 
@@ -149,7 +149,7 @@ public final class GroupReads {
         private boolean caughtUp() {
             boolean there = state.applied() >= seen;
             if (!there && confirmed) {
-                // the quorum has told of all that was committed when this read began
+                // This node has applied everything that was committed when the read began, so the token is invalid.
                 throw new SessionTokenException("position " + seen + " lies ahead of all that is committed");
             }
             return there;
@@ -169,7 +169,7 @@ public final class GroupReads {
             return left > 0;
         }
 
-        /** Asks the loop for what is missing. */
+        /** Asks the event loop for the confirmation or the index that this read needs. */
         CallFuture<Boolean> ask(CallFuture<Boolean> mayRun, boolean waits) {
             if (level == Consistency.BOUNDED && confirmed && deadline - environment.nanoTime() <= 0) {
                 throw new ReadTimeoutException("no confirmation from the quorum was recent enough");
@@ -192,7 +192,7 @@ public final class GroupReads {
             return state.read(query, deadline - environment.nanoTime());
         }
 
-        /** The clock is compared again when the answer is there (RD4): this thread may have slept since. */
+        /** Checks the lease or the staleness bound again after the query, because this thread may have been paused. */
         boolean stillTrue() {
             if (ends) {
                 outlived = level == Consistency.LEASE && lease() == null;
@@ -208,7 +208,7 @@ public final class GroupReads {
             return true;
         }
 
-        /** What the caller is told when this read fails. */
+        /** Counts a failed read and returns the exception for its caller. */
         MusterException told(MusterException failure) {
             metrics.readFailed();
             boolean late = failure instanceof ReadTimeoutException || failure instanceof NoQuorumException;
@@ -220,7 +220,7 @@ public final class GroupReads {
         }
     }
 
-    /** Lets the next readers find a proof that still holds, without making this one wait; once for each proof. */
+    /** Renews a lease or a quorum confirmation once in the background, so that later reads need not wait. */
     private void renew(ReadCall.Need need, AtomicLong renewed, long proof) {
         long last = renewed.get();
         if (last != proof && renewed.compareAndSet(last, proof)) {
@@ -255,7 +255,7 @@ public final class GroupReads {
         }
     }
 
-    /** Waits until all is applied here that is committed now; also where there is no state to read. */
+    /** Waits until this node has applied everything that is committed now. Also works on a witness. */
     void catchUp(Duration timeout) {
         LockedSection.forbid("an administration call");
         long deadline = environment.nanoTime() + timeout.toNanos();
@@ -277,7 +277,7 @@ public final class GroupReads {
         }
     }
 
-    /** Asks the loop; whoever gets the future must leave the door when it is settled. */
+    /** Submits a read to the event loop. The caller must call {@link CallLimiter#leave} when the future is settled. */
     private CallFuture<Boolean> ask(
             ReadCall.Need need, long index, long deadline, CallFuture<Boolean> mayRun, boolean waits) {
         MusterException shut = waits ? admission.enter(0, null, deadline) : admission.enter(0, null);
@@ -305,7 +305,7 @@ public final class GroupReads {
         throw new OverloadedException("muster.limits.queue", Duration.ofMillis(100), null);
     }
 
-    /** Reads without waiting on this thread; the query runs apart from it. */
+    /** Reads asynchronously. The query runs on another thread. */
     <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, long seen, Supplier<T> query) {
         Reading<T> reading = new Reading<>(options, seen, query);
         return LockedSection.start(environment, () -> {
@@ -357,7 +357,7 @@ public final class GroupReads {
         result.completeExceptionally(failure instanceof MusterException ours ? reading.told(ours) : failure);
     }
 
-    /** What a stage that came before has failed with. */
+    /** Unwraps the failure of an earlier stage. */
     private static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The current facts about a group that {@link Watches} evaluates. Thread-safe. */
 public interface GroupView {
-    /** Id of the leader, null if none is known that must have a quorum. */
+    /** Returns the leader's id, or null if no leader is known to have a quorum. */
     default @Nullable String leader() {
         return null;
     }

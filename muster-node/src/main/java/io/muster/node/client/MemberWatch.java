@@ -20,12 +20,7 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
     private final CallFuture<List<Member>> future;
     private final AtomicBoolean asking = new AtomicBoolean();
 
-    /**
-     * Nobody was asked yet.
-     *
-     * @param wanted which members count
-     * @param enough whether so many are what is waited for
-     */
+    /** Creates a watch that completes when {@code enough} accepts the number of {@code wanted} members. */
     MemberWatch(Predicate<? super Member> wanted, IntPredicate enough, NodeEnvironment environment) {
         this.wanted = wanted;
         this.enough = enough;
@@ -52,7 +47,7 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
         return false;
     }
 
-    /** Looks at the members, on a thread that the caller may hold up. */
+    /** Evaluates the predicates. Must run on a thread that user code may block. */
     void ask(GroupView now) {
         try {
             List<Member> found = now.members().stream().filter(wanted).toList();
@@ -60,7 +55,7 @@ final class MemberWatch implements Watches.Watch<List<Member>> {
                 future.complete(found);
             }
         } catch (Throwable e) {
-            // also an Error: it is the caller's, and whoever waits must hear of it
+            // Includes errors: the caller's predicate threw, so the caller must see it.
             future.completeExceptionally(e);
         }
     }

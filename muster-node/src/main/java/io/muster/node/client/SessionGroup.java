@@ -46,14 +46,14 @@ final class SessionGroup implements Group {
     }
 
     /**
-     * How far the client has seen; the position of another cluster says nothing here. A node that joins learns only
-     * later which cluster this is: the session itself refuses to go on in another one then.
+     * Returns the index that the client has seen, and rejects a token of another cluster. A joining node does not know
+     * its cluster yet; the session itself then detects a mismatch later.
      */
     private long seen() {
         SessionToken token = session.token(name()).orElse(null);
         UUID ours = cluster.get();
         if (token != null && !token.cluster().equals(ours) && group.mayHaveHadNamesake()) {
-            // a position in a group that was deleted says nothing of this one
+            // The token belongs to a deleted group of the same name.
             session.forget(token);
             return 0;
         }
@@ -109,7 +109,7 @@ final class SessionGroup implements Group {
         return submit(typed.encode(command), WriteOptions.of(timeout)).thenApply(typed::result);
     }
 
-    /** One read and where it read: whoever holds the shared lock sees an index that does not move. */
+    /** Runs a query and records the applied index, which cannot change while the shared lock is held. */
     private final class Noting<T extends @Nullable Object> implements Supplier<T> {
         private final Supplier<T> query;
         private volatile long index;
@@ -134,7 +134,7 @@ final class SessionGroup implements Group {
             saw(noting.index);
             return answer;
         } catch (SessionTokenException madeUp) {
-            // the next call of this client begins anew instead of failing in the same way
+            // Drops the invalid token, so that the client's next call does not fail too.
             brought.ifPresent(session::forget);
             throw madeUp;
         }

@@ -68,22 +68,22 @@ public final class StatusView {
     }
 
     private long age(long tick, long now) {
-        // what a loop knew that has had no turn since may be over
+        // The published status is stale if the event loop has not run since.
         return tick < 0
                 ? Long.MAX_VALUE
                 : Math.max(clock.age(tick, now), threads.loop().idleNanos(now));
     }
 
     /**
-     * Whether a leader had a quorum so lately that there is one still. While the leadership is handed over nobody leads
-     * for a moment: if all nodes were not ready then, a load balancer would have nobody left.
+     * Returns whether any leader had a quorum recently. This bridges a leadership transfer, during which all nodes
+     * would otherwise be unready and be dropped by a load balancer.
      */
     public boolean quorum(PublishedStatus seen, long now) {
         return age(seen.quorumContact(), now)
                 <= config.timing().electionTimeout().toNanos() * 3 / 2;
     }
 
-    /** Who leads, if that is sure: as {@link #leadingTerm} for this node, as {@link #quorum} for another. */
+    /** Returns the leader's id if it is confirmed: by {@link #leadingTerm} for this node, else by {@link #quorum}. */
     @Nullable
     String leader(PublishedStatus seen, long now) {
         LeaderReport remote = seen.remote();
@@ -95,7 +95,7 @@ public final class StatusView {
         return sure ? context.nameOf(leader) : null;
     }
 
-    /** Returns whether this node is about to stop and cannot reach the group's quorum, so that no wait pays. */
+    /** Returns whether waiting is pointless, because this node is about to stop and cannot reach the quorum. */
     public boolean isAbandoned(PublishedStatus seen) {
         return Abandonment.applies(context, seen);
     }
@@ -130,12 +130,12 @@ public final class StatusView {
         return reason == null ? null : reason.toString();
     }
 
-    /** With the digest of the state, for which all of it may be read. */
+    /** Returns the status with the state's digest, which may require reading the whole state. */
     public ClusterStatus status(String group, PublishedStatus seen, GroupStateMachine state, long now) {
         return status(group, seen, state, state.digest(), now);
     }
 
-    /** The same without a digest. */
+    /** Returns the status without a digest. */
     public ClusterStatus glance(String group, PublishedStatus seen, GroupStateMachine state, long now) {
         return status(group, seen, state, new GroupStateMachine.Digest(state.applied(), 0), now);
     }
@@ -144,7 +144,7 @@ public final class StatusView {
             String group, PublishedStatus seen, GroupStateMachine state, GroupStateMachine.Digest digest, long now) {
         Status status = seen.status();
         long contact = contactNanos(status, now);
-        // a node that has failed leads nobody, though its replica did when it was last looked at
+        // A halted node is not the leader, even if its last published status says so.
         boolean out = node.failure() != null;
         LeaderReport remote = seen.remote();
         String role = out && status.role() == Role.LEADER

@@ -45,16 +45,15 @@ public final class Watches implements Conditions {
     private volatile GroupView sight;
     private volatile @Nullable MusterException closed;
 
-    /** Somebody who waits. */
+    /** A condition that a caller waits for. */
     interface Watch<T> {
-        /** What they wait on. */
         CallFuture<T> future();
 
-        /** Looks again, on the loop; whether nobody waits any more. */
+        /** Evaluates the condition on the event loop, and returns whether the watch can be removed. */
         boolean over(GroupView now);
     }
 
-    /** One condition, null as long as it is not met, and who waits for it. */
+    /** A watch whose function returns null until the condition is met. */
     private record Plain<T>(Function<GroupView, @Nullable T> condition, CallFuture<T> future) implements Watch<T> {
         @Override
         public boolean over(GroupView now) {
@@ -69,11 +68,7 @@ public final class Watches implements Conditions {
         }
     }
 
-    /**
-     * Nobody waits yet.
-     *
-     * @param sight what there is to see before {@link #lookAt}
-     */
+    /** Creates the conditions of a group. The given view is used until {@link #lookAt} replaces it. */
     public Watches(String group, MusterConfig config, NodeEnvironment environment, GroupView sight) {
         this.notices = new NoticeHub(group, environment);
         this.group = group;
@@ -91,7 +86,7 @@ public final class Watches implements Conditions {
         sight = other;
     }
 
-    /** Tells those whose condition is met, and forgets them and those who have given up. One thread at a time. */
+    /** Completes the watches whose condition is met, and removes finished ones. Must not be called concurrently. */
     public void look() {
         if (!open.isEmpty()) {
             GroupView now = sight;
@@ -105,7 +100,7 @@ public final class Watches implements Conditions {
         }
     }
 
-    /** The node has ended: whoever waited for that has it, and the others wait in vain. */
+    /** Evaluates all conditions a last time, and fails the remaining watches. */
     public void close(MusterException why) {
         closed = why;
         look();
@@ -132,7 +127,7 @@ public final class Watches implements Conditions {
         open.add(watch);
         MusterException why = closed;
         if (why != null) {
-            // it may have come after the last look
+            // The watch may have been added after close() drained the queue.
             close(why);
         }
         return watch.future();

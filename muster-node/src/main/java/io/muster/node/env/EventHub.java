@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class EventHub {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int QUEUE = 1024;
-    /** Lines a second: thousands of groups may have the same news at once, and the loop waits for each line. */
+    /** The maximum log lines per second. Thousands of groups may report at once, and logging blocks the event loop. */
     private static final int LINES_MAX = 100;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -47,7 +47,7 @@ public final class EventHub {
         this.secondBegan = environment.nanoTime();
     }
 
-    /** Also what was told before the first listener came, as far as it was kept, is delivered: to that one. */
+    /** Adds a listener. The first listener also receives the events that were queued before. */
     public AutoCloseable listen(Consumer<ClusterEvent> listener) {
         listeners.add(listener);
         start();
@@ -163,7 +163,7 @@ public final class EventHub {
         try {
             listener.accept(event);
         } catch (Throwable e) {
-            // also an Error: the others shall hear of this event, and all of the next
+            // Includes errors, so that other listeners and later events are not affected.
             CallbackFailures.log(LOG, "a listener failed on " + event, e);
         }
     }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the line that a cluster event gets in the log at INFO. The groups of the services have the same news at
+ * Chooses the line that a cluster event gets in the log at INFO. The groups of the services have the same events at
  * nearly the same time, so they get one line when all are ready, and one when that ends. Not thread-safe.
  */
 final class EventLines {

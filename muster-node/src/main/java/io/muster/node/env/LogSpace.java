@@ -2,13 +2,13 @@ package io.muster.node.env;
 
 /** How much disk space the log has left. */
 public enum LogSpace {
-    /** Enough for everything, as far as is known. */
+    /** No shortage is known. */
     AMPLE,
     /**
-     * The next segment is near. If the disk has no room for it, what is left of this one is a reserve: for votes, terms
-     * and changes of members, not for commands.
+     * The current segment is nearly full. If the next cannot be allocated, the remainder is reserved for votes, terms
+     * and membership changes.
      */
     LOW,
-    /** The log stands still until there is room for another segment. */
+    /** The log accepts no writes until another segment can be allocated. */
     NONE
 }

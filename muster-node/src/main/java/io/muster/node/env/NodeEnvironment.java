@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * unchanged.
  */
 public interface NodeEnvironment {
-    /** Sockets, files, clocks and threads as they are. */
+    /** The production environment. */
     NodeEnvironment REAL = new NodeEnvironment() {
         @Override
         public void answer(Runnable task) {
@@ -49,61 +49,39 @@ public interface NodeEnvironment {
     };
 
     /**
-     * Opens the connections of a node.
+     * Opens the transport of a node, which the event loop then owns.
      *
-     * @param config who it is and where it listens
-     * @return belongs to the loop from then on
      * @throws io.muster.transport.CannotListenException if the address cannot be bound
      */
     default Transport transport(TransportConfig config) {
         return NioTransport.open(config, this::nanoTime, random());
     }
 
-    /**
-     * Looks up {@code muster.discovery.dns}.
-     *
-     * @return may block
-     */
+    /** Returns the resolver for {@code muster.discovery.dns}, whose lookups may block. */
     default Resolver resolver() {
         return Resolver.SYSTEM;
     }
 
-    /**
-     * The files of a data directory.
-     *
-     * @param directory made if it is missing
-     * @return its files
-     */
+    /** Opens a data directory, and creates it if it is missing. */
     default LogDevice device(Path directory) {
         return new FileDevice(directory);
     }
 
     /**
-     * Takes a data directory for one node alone.
+     * Locks a data directory, creating it if necessary, and returns the action that unlocks it.
      *
-     * @param directory made if it is missing
-     * @return lets go of it again
-     * @throws io.muster.log.LogFailedException if another node has it
+     * @throws io.muster.log.LogFailedException if another node holds the lock
      */
     default Runnable lock(Path directory) {
         return DirectoryLock.take(directory)::close;
     }
 
-    /**
-     * Puts something between a node and its log.
-     *
-     * @param log just opened; the node has not written to it
-     * @return what the node uses
-     */
+    /** Returns the log that the node uses. Tests override this to wrap the newly opened log. */
     default LogStore log(LogStore log) {
         return log;
     }
 
-    /**
-     * Monotonic time.
-     *
-     * @return as {@link System#nanoTime()}, any number, only differences mean something
-     */
+    /** Returns monotonic time, like {@link System#nanoTime()}. */
     default long nanoTime() {
         return System.nanoTime();
     }
@@ -117,21 +95,12 @@ public interface NodeEnvironment {
         return InstantSource.system();
     }
 
-    /**
-     * A source of randomness.
-     *
-     * @return a new one for each call, safe for any number of threads
-     */
+    /** Returns a new thread-safe random generator. */
     default RandomGenerator random() {
         return new SecureRandom();
     }
 
-    /**
-     * Runs something short that may block, apart from the caller.
-     *
-     * @param name for a thread
-     * @param task what to run
-     */
+    /** Runs a short task, which may block, on another thread with the given name. */
     default void run(String name, Runnable task) {
         ShortTasks.PROCESS.run(name, task);
     }
@@ -184,24 +153,15 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Finds somebody who takes the turns of a duty; does not start it.
+     * Creates a worker for a duty, without starting it.
      *
-     * @param duty what to do
-     * @param bell wakes whoever does it
-     * @param onFailure told once, before {@link Duty#close}, when a turn threw
-     * @return starts and ends it
+     * @param onFailure called once, before {@link Duty#close}, if an iteration throws
      */
     default Worker worker(Duty duty, WakeSignal bell, Consumer<Throwable> onFailure) {
         return new DutyRunner(duty, bell, onFailure);
     }
 
-    /**
-     * Lets the calling thread, which is no thread of a node, wait until it is unparked or the time is over. May return
-     * early.
-     *
-     * @param blocker for those who look at stuck threads
-     * @param nanos longest time to wait
-     */
+    /** Parks a caller's thread like {@link LockSupport#parkNanos(Object, long)}. May return early. */
     default void park(Object blocker, long nanos) {
         CoarseParking.PROCESS.park(blocker, nanos);
     }
@@ -212,13 +172,8 @@ public interface NodeEnvironment {
     }
 
     /**
-     * Lets the calling thread, which is no thread of a node and holds the lock of the condition, wait for a signal. May
-     * return early.
+     * Waits on a caller's thread like {@link Condition#awaitNanos}. The thread must hold the condition's lock.
      *
-     * @param lock the lock of the condition, released during the wait
-     * @param condition what it waits for
-     * @param nanos longest time to wait
-     * @return what is left of it, 0 or less if nothing is
      * @throws InterruptedException if the thread is interrupted
      */
     @SuppressWarnings("WaitNotInLoop") // the loop is the caller's
@@ -226,21 +181,12 @@ public interface NodeEnvironment {
         return condition.awaitNanos(nanos);
     }
 
-    /**
-     * Bounds of the replicas.
-     *
-     * @param configured what follows from the configuration
-     * @return what counts
-     */
+    /** Returns the replication limits to use. A simulation may replace the configured ones. */
     default ReplicationLimits limits(ReplicationLimits configured) {
         return configured;
     }
 
-    /**
-     * Who looks at each step of the replicas.
-     *
-     * @return null for nobody
-     */
+    /** Returns the observer of the replicas' steps, or null if there is none. */
     default @Nullable StepObserver observer() {
         return null;
     }

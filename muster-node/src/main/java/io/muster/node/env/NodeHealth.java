@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  * <p>The first failure is final for this process. Thread-safe.
  */
 public final class NodeHealth {
-    /** What kind of failure it was: it decides what callers are told. */
+    /** The component that failed, which determines the exception that callers get. */
     public enum Part {
         /** The log. */
         LOG,
         /** User code, or the state. */
         APPLIER,
-        /** Anything else: ours to mend. */
+        /** Any other component, which indicates a bug in Muster. */
         NODE
     }
 
-    /** What failed, which kind of storage failure it is if it was the log, and the words for people. */
+    /** The failed component, the kind of storage failure if it is the log, and the message. */
     private record Failure(Part part, StorageException.Reason reason, String text, long index) {
         /** Returns the text without the opening that an {@link ApplyHaltedException} adds again. */
         String detail() {
@@ -46,7 +46,7 @@ public final class NodeHealth {
     /** Why there is no next segment of the log, and which kind of storage failure that is. */
     private record Missing(StorageException.Reason reason, String text) {}
 
-    // changed by comparing: a failure while the node starts or stops must not be painted over
+    // Updated atomically, so that a concurrent start or stop does not overwrite HALTED.
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
     private volatile boolean stopAnnounced;
     private volatile @Nullable Missing missing;
@@ -61,7 +61,7 @@ public final class NodeHealth {
         return phase.get();
     }
 
-    /** What an operator must know although this node works, null if there is nothing. */
+    /** Returns the current warnings for the operator, or null if there are none. */
     public @Nullable String warning() {
         return joined(joined(joined(damage, warning), lowDisk), security.get());
     }
@@ -75,12 +75,12 @@ public final class NodeHealth {
         return first == null ? second : second == null ? first : first + ". " + second;
     }
 
-    /** The disk is nearly full, in words; null once there is room again. */
+    /** Sets the warning about low disk space; null clears it. */
     public void lowDisk(@Nullable String what) {
         lowDisk = what;
     }
 
-    /** A part of the log is damaged that this run does not stand on. */
+    /** Sets the warning about damage in a part of the log that the running node does not need. */
     public void damaged(String what) {
         damage = what;
     }
@@ -103,7 +103,7 @@ public final class NodeHealth {
         missing = null;
     }
 
-    /** What room the log has; it is low only while there is none for the next segment. */
+    /** Returns the log's free space. It is LOW only while the next segment cannot be allocated. */
     public LogSpace room() {
         LogSpace seen = room;
         return seen == LogSpace.LOW && missing == null ? LogSpace.AMPLE : seen;
@@ -114,9 +114,9 @@ public final class NodeHealth {
     }
 
     /**
-     * Why no command may be appended here although this node works, null if it may.
+     * Returns the refusal of a command for lack of disk space, or null if it may be appended.
      *
-     * @param busy whether enough is on its way into the last segment
+     * @param busy whether the writes in flight could use up the last segment
      */
     public @Nullable StorageException full(@Nullable CommandId id, BooleanSupplier busy) {
         Missing why = missing;
@@ -210,7 +210,7 @@ public final class NodeHealth {
                 .anyMatch(NoSuchFileException.class::isInstance);
     }
 
-    /** Why this node takes no further part, null while it does. */
+    /** Returns why this node has halted, or null if it has not. */
     public @Nullable String failure() {
         Failure seen = failure.get();
         return seen == null ? null : seen.text;
@@ -223,7 +223,7 @@ public final class NodeHealth {
         return seen == null ? null : seen.part;
     }
 
-    /** Why calls are refused that have not left anything behind. */
+    /** Returns the exception for a call that a stopping or halted node refuses before it has any effect. */
     public MusterException refusal(@Nullable CommandId id) {
         Failure seen = failure.get();
         if (seen == null) {
@@ -236,7 +236,7 @@ public final class NodeHealth {
         };
     }
 
-    /** Why local reads are refused, null if they are not: a failed log does not spoil what is in memory. */
+    /** Returns why local reads are refused, or null. A failed log does not invalidate the state in memory. */
     public @Nullable MusterException localReadRefusal(boolean recovered) {
         Failure seen = failure.get();
         if (phase.get() == Phase.STOPPED || (seen != null && seen.part == Part.APPLIER)) {

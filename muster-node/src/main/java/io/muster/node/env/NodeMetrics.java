@@ -109,7 +109,7 @@ public final class NodeMetrics {
         entries.add(count);
     }
 
-    /** A state was written out, and is durable. */
+    /** Counts a durable local snapshot. */
     public void snapshotTaken(long bytes) {
         snapshots.increment();
         snapshotBytes.add(bytes);
@@ -119,17 +119,17 @@ public final class NodeMetrics {
         snapshotsFailed.increment();
     }
 
-    /** The state of another node is here. */
+    /** Counts a snapshot received from another node. */
     public void snapshotFetched() {
         snapshotsFetched.increment();
     }
 
-    /** Commands had to wait for so long while a state was taken hold of. */
+    /** Records how long capturing a snapshot has blocked commands. */
     public void paused(long nanos) {
         pauseMax.accumulate(nanos);
     }
 
-    /** The disk below the log has so many bytes left, -1 if nobody knows. */
+    /** Records the free bytes on the log's disk; -1 if unknown. */
     public void diskFree(long bytes) {
         diskFree = bytes;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the notices of one group to its subscribers.
  *
- * <p>The applier hands over one batch for each turn. Each subscriber has its own bounded queue, and a thread only while
+ * <p>The applier passes one batch per iteration. Each subscriber has its own bounded queue, and a thread only while
  * that queue is not empty. Thread-safe.
  */
 public final class NoticeHub {

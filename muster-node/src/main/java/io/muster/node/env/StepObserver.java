@@ -9,47 +9,21 @@ import java.util.List;
 
 /** Observes each step of a node's replicas, for invariant checks in a simulation. Called by the event loop. */
 public interface StepObserver {
-    /**
-     * A replica was made from what storage holds, and will take its first step next.
-     *
-     * @param config what it is told about itself
-     * @param status its first state
-     */
+    /** Called when a replica has been created from storage, before its first step. */
     void created(ReplicaConfig config, Status status);
 
-    /**
-     * A replica is about to take a step.
-     *
-     * @param group id of its group
-     * @param input what it is given
-     */
+    /** Called before a replica takes a step. */
     void stepping(int group, Input input);
 
-    /**
-     * A replica has taken a step.
-     *
-     * @param group id of its group
-     * @param input what it was given
-     * @param effects what this step asks for, in order; nothing of it has been carried out. Not to be kept or changed
-     * @param status the state after it
-     */
+    /** Called after a step, before its effects are executed. The list must not be retained or modified. */
     void stepped(int group, Input input, List<Effect> effects, Status status);
 
-    /**
-     * Linearizable reads are let in: their callers run their queries from now on.
-     *
-     * @param group id of their group
-     * @param index the read index that was confirmed for them
-     * @param applied what the state has applied
-     */
+    /** Called just before linearizable reads with a confirmed read index may run. */
     void reading(int group, long index, long applied);
 
     /**
-     * A caller gets an answer for which nobody had to be asked: by a lease, by an earlier answer of the quorum, or
-     * because its session has seen no more. Called by the caller.
-     *
-     * @param group id of the group
-     * @param level how fresh the answer has to be
+     * Called on the reader's thread when a read needs no request, because a lease, an earlier quorum confirmation or
+     * its session's index permits it.
      */
     void known(int group, Consistency level);
 }

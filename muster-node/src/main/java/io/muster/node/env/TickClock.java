@@ -19,8 +19,8 @@ public final class TickClock {
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
 
     /**
-     * How long a voter is bound by the heartbeat of a leader that wants a lease. The same on all members, since a
-     * leader relies on what others do: no configuration may differ here.
+     * How long a voter refuses votes after a heartbeat that requests a lease. It is not configurable, because the
+     * leader relies on all members using the same value.
      */
     public static final Duration BINDING = Duration.ofMillis(250);
 
@@ -40,7 +40,7 @@ public final class TickClock {
         return Math.max(0, nanos - startNanos) / tickNanos + 1;
     }
 
-    /** Whether others may have elected somebody between two turns of this node; before the first one is tick 0. */
+    /** Returns whether the loop paused for an election timeout between two ticks. {@code before} is 0 at the start. */
     public boolean stoodStill(long before, long next) {
         return before != 0 && next - before >= electionTicks;
     }
@@ -63,7 +63,7 @@ public final class TickClock {
     public ElectionTiming timing(MusterConfig.Timing timing, int patience) {
         int election = ticks(timing.electionTimeout().toNanos());
         int jitter = (int) Math.ceil(election * timing.electionJitter());
-        // a tick more for voters, who may have been told late in a tick, and whole ticks only for the leader
+        // Rounds safely: down for the leader's lease, and one tick up for voters, who may hear of it late in a tick.
         long lease = Math.max(0, BINDING.minus(timing.clockDrift()).toNanos()) / tickNanos;
         return new ElectionTiming(
                 ticks(timing.heartbeatInterval().toNanos()),
@@ -74,7 +74,7 @@ public final class TickClock {
                 (int) lease);
     }
 
-    /** How long a node has said nothing when it counts as silent, in nanoseconds. */
+    /** Returns the nanoseconds without a message after which a peer counts as silent. */
     public long silence(MusterConfig.Timing timing) {
         return timing(timing, 1).silentTicks() * tickNanos;
     }

@@ -30,81 +30,62 @@ import java.util.function.Supplier;
 public final class GroupCatalog implements StateMachine<GroupCatalog.Order, GroupCatalog.Answer> {
     private static final long IDS = 1L << 31;
 
-    /** What is asked of it. */
+    /** A command of the catalog. */
     public sealed interface Order {}
 
     /**
-     * Lets there be a group.
+     * Creates a group.
      *
-     * @param name its name
-     * @param kind its kind
-     * @param max how many there may be then
-     * @param ended how many had ended when it was asked for: an order that comes late, after somebody has deleted that
-     *     group, must not bring it back
-     * @param data by which data members are known elsewhere whom the own configuration does not name yet: whoever came
-     *     to the cluster later could not tell whether the group was there before it
+     * @param max the maximum number of groups
+     * @param ended the value of {@link GroupCatalog#ended()} at submission, so that a delayed command cannot recreate a
+     *     deleted group
+     * @param data directory ids from other groups, for members whose id the catalog's configuration lacks; they let a
+     *     node tell whether it was an initial member
      */
     public record Create(String name, String kind, int max, long ended, Map<Long, Long> data) implements Order {}
 
     /**
-     * Lets a group end.
+     * Deletes a group.
      *
-     * @param name its name
-     * @param id which one is meant: an order that comes late must not hit its successor; 0 if none is known
+     * @param id keeps a delayed command from deleting a later group of the same name; 0 if unknown
      */
     public record Delete(String name, int id) implements Order {}
 
     /**
-     * A member has let go of a deleted group for good.
-     *
-     * @param name of the group
-     * @param id of the group
-     * @param node key of the member
-     * @param term of the newest configuration that it has seen there
-     * @param index of that configuration
-     * @param members that configuration
+     * Reports that a member has permanently stopped a deleted group, with the newest configuration that it saw there.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Left(String name, int id, long node, long term, long index, byte[] members) implements Order {}
 
-    /** What became of an order. */
+    /** The outcome of a command. */
     public enum Verdict {
-        /** It is so. */
+        /** The catalog is in the requested state. */
         DONE,
         /** There is a group of that name and of another kind. */
         OTHER_KIND,
         /** The group that had the name before has not ended yet. */
         ENDING,
-        /** Another group has ended meanwhile, perhaps this one: look again. */
+        /** A group has ended since the command was submitted. The caller must read the catalog again. */
         CHANGED,
         /** There are too many groups. */
         TOO_MANY
     }
 
-    /**
-     * The answer to an order.
-     *
-     * @param verdict what became of it
-     * @param id of the group that is meant, 0 for none
-     * @param kind of that group
-     */
+    /** The result of a command, with the id and kind of the affected group. The id is 0 if there is none. */
     public record Answer(Verdict verdict, int id, String kind) {}
 
     /**
-     * One group.
+     * The catalog's entry for one group.
      *
-     * @param id in records and frames, below 0
-     * @param kind who makes its state machine
-     * @param deleted whether it only keeps its name
-     * @param term of the newest configuration that those who have left have seen
-     * @param index of that configuration
-     * @param members that configuration; before that the one that it begins with
-     * @param left who has let go of it
+     * @param id the negative id in log records and frames
+     * @param deleted whether the group is deleted and only reserves its name
+     * @param members the initial configuration, or the newest one that a member reported on leaving; term and index
+     *     identify its entry
+     * @param left the keys of the members that have stopped the group
      */
     @SuppressWarnings("ArrayRecordComponent")
     public // never compared
     record Listed(int id, String kind, boolean deleted, long term, long index, byte[] members, List<Long> left) {
-        /** Copies the list. */
         public Listed {
             left = List.copyOf(left);
         }
@@ -116,7 +97,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         private Listed without(Left member) {
             TreeSet<Long> all = new TreeSet<>(left);
             all.add(member.node);
-            // one that a later leader has not taken over may have a higher index, and was never decided
+            // Terms are compared first: an uncommitted configuration of an older term may have a higher index.
             boolean newer = member.term > term || (member.term == term && member.index > index);
             return new Listed(
                     id,
@@ -131,21 +112,17 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
 
     private Supplier<Payload> members = () -> Payload.EMPTY;
     private volatile ConcurrentSkipListMap<String, Listed> groups = new ConcurrentSkipListMap<>();
-    // how many ids were given
+    // The number of ids assigned so far.
     private long made;
     private final AtomicLong ended = new AtomicLong();
     private final AtomicLong version = new AtomicLong();
 
-    /**
-     * Told before the first entry.
-     *
-     * @param configuration of the group that this is the state of, as of the entry that is being applied
-     */
+    /** Sets the source of the catalog group's applied configuration. Called before the first entry is applied. */
     public void begin(Supplier<Payload> configuration) {
         members = configuration;
     }
 
-    /** All groups by name, those included that only keep it. */
+    /** Returns all groups by name, including deleted ones that still reserve their name. */
     public SortedMap<String, Listed> groups() {
         return Collections.unmodifiableSortedMap(groups);
     }
@@ -213,7 +190,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         if (known != null && known.id == order.id) {
             groups.put(order.name, known.gone());
         } else if (known == null) {
-            // whoever has asked for it before this must not get it now
+            // Invalidates the create commands that are in flight.
             ended.incrementAndGet();
         }
         return new Answer(Verdict.DONE, known == null ? 0 : known.id, "");
@@ -234,9 +211,9 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     /**
-     * Whether nobody can decide anything in a group any more, since the others are no majority. A configuration that
-     * none of those who have left had heard of would have needed one of them. A group that had lost its majority for
-     * ever ends when all who vote here have left it.
+     * Returns whether the remaining members of a deleted group cannot form a quorum. No unknown newer configuration can
+     * be committed, because it would have needed a member that has left. A group that has permanently lost its quorum
+     * ends when all voters of the catalog have left it.
      */
     private boolean isOver(Listed group) {
         return Membership.decode(Payload.wrap(group.members)).electorate().blockedBy(group.left::contains)
@@ -251,7 +228,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         out.entries("groups", String.class, Listed.class, groups);
     }
 
-    /** Another map takes the place of the old one, so that nobody finds it half empty. */
+    /** Replaces the map as a whole, so that concurrent readers never see it partly loaded. */
     @Override
     public void load(SnapshotIn in) {
         long count = in.value("made", Long.class);

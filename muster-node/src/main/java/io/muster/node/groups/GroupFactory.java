@@ -39,16 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the components of one group, before the event loop starts or on it.
  *
- * @param declared how many groups run as long as the node
- * @param clock ticks
- * @param admission the door for calls
- * @param events where events go
- * @param environment clocks and threads
- * @param random for ids and seeds
- * @param health where the node is in its life
- * @param node the node as its groups see it
- * @param loop owns the replica
- * @param view what callers see
+ * @param declared the number of static groups
  */
 public record GroupFactory(
         int declared,
@@ -63,21 +54,11 @@ public record GroupFactory(
         StatusView view) {
     private static final long ROOM_MIN = 64 << 10;
 
-    /** Configuration in force. */
     MusterConfig config() {
         return node.config();
     }
 
-    /**
-     * Makes a group; whoever asks adds it to the loop.
-     *
-     * @param name name in the API
-     * @param id id in records and frames
-     * @param handler state of the application
-     * @param restored what storage holds of it
-     * @param lifetime how long it lasts
-     * @param waiting who waits for something
-     */
+    /** Creates a group. The caller must add it to the event loop. */
     public LocalGroup make(
             String name, int id, CommandHandler handler, Restored restored, GroupLifetime lifetime, Watches waiting) {
         // a witness, too, must know which groups there are
@@ -176,12 +157,8 @@ public record GroupFactory(
     }
 
     /**
-     * How many bytes of entries a group may hold in memory, be it the newest ones or those that wait to be applied. All
-     * of a kind share the room, since there may be very many. What does not fit is read back from the disk.
-     *
-     * @param standard as many as one alone would hold
-     * @param room bytes that there are for groups of this kind
-     * @param groups how many of them there are, or can be
+     * Returns how many bytes of entries one group may keep in memory: an equal share of a common budget, at most {@code
+     * standard}. Entries that do not fit are read back from disk.
      */
     public static long share(long standard, long room, int groups) {
         return Math.min(standard, Math.max(ROOM_MIN, room / groups));

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class GroupReconciler {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    /** Most groups that begin together, so that the loop is soon back at its heartbeats. */
+    /** The maximum number of groups started at once, so that heartbeats are not delayed. */
     private static final int BATCH = 64;
 
     /** One group of the catalogue on this node. */
@@ -74,7 +74,7 @@ public final class GroupReconciler {
         private EntryId configured;
 
         private Payload members;
-        /** When the others may hear that this node has left it. */
+        /** The earliest time at which this node may report that it has left the group. */
         private long reportAt;
 
         private CreatedGroup(String name, GroupCatalog.Listed entry) {
@@ -92,7 +92,7 @@ public final class GroupReconciler {
         }
     }
 
-    /** A group whose data were read, and whose state machine was made; that is null if there is none to be had. */
+    /** A group whose log has been read. The handler is null if its state machine could not be created. */
     private record Ready(CreatedGroup created, @Nullable CommandHandler handler, String problem, Restored restored) {}
 
     private final GroupFactory maker;
@@ -103,7 +103,7 @@ public final class GroupReconciler {
     private final Map<String, Supplier<CommandHandler>> kinds;
     private final TreeMap<Integer, CreatedGroup> createdGroups = new TreeMap<>();
     private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
-    // what storage holds of groups that were not looked for yet
+    // The ids of stored groups that have not been matched with the catalog yet.
     private final Set<Integer> stored;
     private final long patience;
     private @Nullable CompletableFuture<Boolean> asked;
@@ -113,11 +113,7 @@ public final class GroupReconciler {
     private long followAt;
     private Set<String> quarantined = Set.of();
 
-    /**
-     * Has looked at nothing yet.
-     *
-     * @param list group of the catalogue
-     */
+    /** Creates a reconciler. {@code list} is the group that replicates the catalog. */
     public GroupReconciler(
             GroupFactory maker,
             GroupTable table,
@@ -216,14 +212,12 @@ public final class GroupReconciler {
     private static void end(CreatedGroup created, boolean ends, long now) {
         if (ends && !created.ending) {
             created.ending = true;
-            // an earlier life of this node may have bound itself to a leader just before
+            // This node may have granted a lease just before it restarted.
             created.reportAt = now + TickClock.BINDING.toNanos();
         }
     }
 
-    /**
-     * Makes state machines, which is the work of somebody else's code, and then lets the log thread see to the rest.
-     */
+    /** Creates the state machines, which runs user code, and then has the log thread open the groups. */
     private void open(List<CreatedGroup> fresh, Map<Integer, String> wanted) {
         Map<Integer, CommandHandler> handlers = new TreeMap<>();
         Map<Integer, String> problems = new TreeMap<>();
@@ -235,11 +229,11 @@ public final class GroupReconciler {
             }
             try {
                 CommandHandler made = kind.get();
-                // here and not on the loop: whatever it throws must end no node
+                // Called here first, because a failure on the event loop would halt the node.
                 long unused = made.digest();
                 handlers.put(each.getKey(), made);
             } catch (Throwable e) {
-                // whatever it was: the other groups of this batch can begin
+                // No failure may keep the other groups of this batch from starting.
                 LOG.log(Level.ERROR, "no state machine of kind '" + each.getValue() + "'", e);
                 problems.put(each.getKey(), "no state machine of kind '" + each.getValue() + "' could be made: " + e);
             }
@@ -256,8 +250,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * The first entry of those groups that are new here, the same bytes on every member that they begin with. Whoever
-     * was none then, or has lost its data since, waits for the leader to bring them.
+     * Returns the first entry of each new group, which is identical on all initial members. A node that joined later or
+     * has lost its data gets the entry from the leader instead.
      */
     private List<Write> first(List<CreatedGroup> fresh, Map<Integer, CommandHandler> runs) {
         List<Write> unit = new ArrayList<>();
@@ -286,7 +280,7 @@ public final class GroupReconciler {
         CreatedGroup created = group.created;
         boolean taken = table.staticGroups().containsKey(created.name);
         if (!created.ending && !taken && table.all().containsKey(created.name)) {
-            // the one that had the name before is about to go
+            // Retries later: the previous group of this name is still stopping.
             ready.add(group);
             return;
         }
@@ -311,11 +305,11 @@ public final class GroupReconciler {
         maker.loop().add(unit.driver());
         table.add(created.name, unit);
         if (maker.health().failure() != null) {
-            // the thread that has failed in this very turn has told only the groups that it found
+            // A concurrent failure has closed only the groups that existed at that moment.
             watches.close(maker.health().refusal(null));
         }
         Status status = unit.driver().snapshot().status();
-        // a node that is new in the group has no configuration yet, and is told only once that its peers speak
+        // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
         PublishedStatus known = status.membership().members().isEmpty()
                 ? list.driver().snapshot()
                 : unit.driver().snapshot();
@@ -324,7 +318,7 @@ public final class GroupReconciler {
                 unit.driver().hear(new Input.PeerReachable(member.key()));
             }
             if (maker.view().reached(known, member.key())) {
-                // told to others when it began to speak
+                // Existing groups got this event when the peer became responsive.
                 unit.driver().hear(new Input.PeerSilent(member.key(), false));
             }
         }
@@ -346,14 +340,14 @@ public final class GroupReconciler {
         }
     }
 
-    /** Brings the end of a group one step further; true if nothing is left to be done for it. */
+    /** Advances the shutdown of a deleted group, and returns whether it is complete. */
     private boolean ended(CreatedGroup created, long now) {
         LocalGroup unit = created.unit;
         if (!created.opened) {
             return false;
         }
         if (unit != null && !created.lifetime.over()) {
-            // whoever has called until now still finds the group in this turn
+            // The group stays for this iteration, so that queued calls are answered.
             created.lifetime.end();
             return false;
         }
@@ -371,7 +365,7 @@ public final class GroupReconciler {
             return false;
         }
         if (!created.forgotten) {
-            // not before the others know which members it had: after a crash these data say so once more
+            // The data is kept until the catalog has this node's report, which a restart must be able to repeat.
             created.forgotten = true;
             table.ended(created.name, created.id);
             forget(created.id);
@@ -387,7 +381,7 @@ public final class GroupReconciler {
                 created.configured.term(),
                 created.configured.index(),
                 created.members.toArray());
-        // nobody waits for the answer: what was not heard is told again
+        // The result is ignored, because a lost report is repeated.
         var unused = list.handle().writeAsync(order, Duration.ofNanos(patience));
     }
 
@@ -403,15 +397,15 @@ public final class GroupReconciler {
         maker.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
     }
 
-    /** Gives its space back: first in the log, then the snapshots, since a log that begins behind one needs it. */
+    /** Frees a group's disk space. The log goes first, because a compacted log is invalid without its snapshot. */
     private void forget(int id) {
         Runnable then = () -> maker.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
         maker.loop().log().offer(new LogTask.Forget(id, then));
     }
 
     /**
-     * Members come and go in all groups at once, but one that is made or has no leader just then misses it. So whoever
-     * leads a group looks now and then whether its members are those of the catalogue, and mends what has lasted.
+     * Aligns the members of the groups that this node leads with those of the catalog, if a difference persists. A
+     * group misses a membership change while it is being created or has no leader.
      */
     private void follow() {
         Status model = list.driver().snapshot().status();

@@ -28,13 +28,7 @@ public final class GroupTable {
     private volatile Map<String, Absence> absences = Map.of();
     private volatile boolean known;
 
-    /**
-     * Only what the application brings along.
-     *
-     * @param staticGroups these groups, in the order of the API
-     * @param catalog which others there are; null if none can be created
-     * @param kinds what they can be
-     */
+    /** Creates a table of the static groups, in their API order. The catalog is null if groups cannot be created. */
     public GroupTable(Map<String, LocalGroup> staticGroups, @Nullable GroupCatalog catalog, Set<String> kinds) {
         this.staticGroups = Collections.unmodifiableMap(new LinkedHashMap<>(staticGroups));
         this.catalog = catalog;
@@ -42,12 +36,12 @@ public final class GroupTable {
         this.all = this.staticGroups;
     }
 
-    /** All that run here, the lasting ones first. */
+    /** Returns all groups that run here, static groups first. */
     public Map<String, LocalGroup> all() {
         return all;
     }
 
-    /** Those that run as long as the node. */
+    /** Returns the groups that run as long as the node. */
     public Map<String, LocalGroup> staticGroups() {
         return staticGroups;
     }
@@ -67,7 +61,7 @@ public final class GroupTable {
         return kinds;
     }
 
-    /** Names that mean something to the application. */
+    /** Returns the names of all groups except the catalog. */
     public List<String> names() {
         return all.keySet().stream()
                 .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
@@ -81,9 +75,9 @@ public final class GroupTable {
     }
 
     /**
-     * A group that runs here.
+     * Returns a group that runs on this node.
      *
-     * @throws IllegalArgumentException if it is none, and never can be
+     * @throws IllegalArgumentException if the name is unknown and groups cannot be created
      * @throws GroupException if it does not exist, or not here
      * @throws NotReadyException if this node does not know yet which groups there are
      */
@@ -99,7 +93,7 @@ public final class GroupTable {
         if (absence != null) {
             throw new GroupException(GroupException.Reason.NOT_HERE, name, absence.why, null);
         }
-        // in this order: only a catalogue that was complete before the look says that there is none
+        // The flag is read first: absence proves nothing unless the catalog was current before the lookup.
         boolean complete = known;
         GroupCatalog.Listed listed = catalog.groups().get(name);
         if (!complete || (listed != null && !listed.deleted())) {
@@ -108,7 +102,7 @@ public final class GroupTable {
         throw new GroupException(GroupException.Reason.GONE, name, "this node knows no such group", null);
     }
 
-    /** From now on what the catalogue lacks does not exist. Loop only, as all that follows. */
+    /** Marks the catalog as current. Only the event loop calls this method and the following ones. */
     void known() {
         known = true;
     }
@@ -132,7 +126,7 @@ public final class GroupTable {
         absences = Collections.unmodifiableMap(next);
     }
 
-    /** A group that could not run here has ended; there may be another one of its name, of which more is known. */
+    /** Forgets why a deleted group could not run here, unless the record belongs to a later group of the same name. */
     void ended(String name, int id) {
         if (lacks(name, id)) {
             Map<String, Absence> next = new TreeMap<>(absences);

@@ -8,41 +8,40 @@ import java.util.Deque;
 /** Measures how long the applied state has been behind the leader's commit index. */
 @ConfinedTo("loop")
 public final class ApplyLag {
-    /** Commits within this part of the lag share one time, the earliest: so there are some hundred at the very most. */
+    /** Commits within 1/GRAIN of the lag share the earliest timestamp, which bounds the queue to a few hundred. */
     private static final int GRAIN = 16;
 
     private static final long IN_TOUCH = Long.MIN_VALUE;
 
-    // oldest first; kept from leader to leader, since what is committed stays so
+    // Unapplied commits, oldest first. They remain valid when the leader changes.
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
-    // tick up to which this node was out of touch, and what had been committed when it came back
+    // The tick until which this node had no contact, and the commit index when contact resumed.
     private long awayUntil = IN_TOUCH;
     private long owed;
 
-    /** Entries up to an index, the first of which is known to be committed since a time. */
+    /** Unapplied entries up to an index, and the time at which the first was known to be committed. */
     private record Missing(long upTo, long since) {}
 
     /**
-     * What there is to say now.
+     * The current lag.
      *
-     * @param since when it heard of the oldest commit that it lacks, in nanoseconds; 0 if it is level
-     * @param upTo newest commit that it lacks, whichever leader has told of it; 0 if it is level
-     * @param caughtUp whether it has held all that a leader had committed at some moment since the start, and since it
-     *     was out of touch last
+     * @param since when this node learned of its oldest unapplied commit, in nanoseconds; 0 if there is none
+     * @param upTo the newest unapplied commit index; 0 if there is none
+     * @param caughtUp whether this node has caught up at least once since it started or last lost contact
      */
     public record Seen(long since, long upTo, boolean caughtUp) {
         static final Seen NOTHING = new Seen(0, 0, false);
     }
 
-    /** Nothing that is heard up to a tick tells how much was committed meanwhile, or how long ago. */
+    /** Treats messages received up to a tick as stale, because they may have been buffered during a pause. */
     void away(long untilTick) {
         awayUntil = Math.max(awayUntil, untilTick);
     }
 
     /**
-     * A message as far as it may be believed at a tick. A call to rest that has lain in a socket is not followed:
-     * resting counts as being in touch, and the heartbeat that tells what was missed would not be asked for.
+     * Removes the request to quiesce from a heartbeat that may be stale. A quiescent follower counts as in contact, and
+     * would never learn which commits it has missed.
      */
     Message doubted(Message message, long tick) {
         if (tick > awayUntil || !(message instanceof Message.Heartbeat beat)) {
@@ -60,7 +59,7 @@ public final class ApplyLag {
                 false);
     }
 
-    /** A leader was heard last in a tick, and had committed up to an index; {@code current} as for {@link #look}. */
+    /** Records the last contact with a leader and its commit index. See {@link #look} for {@code current}. */
     void heard(long tick, long committed, boolean current) {
         if (awayUntil != IN_TOUCH && tick > awayUntil && current) {
             awayUntil = IN_TOUCH;
@@ -69,13 +68,11 @@ public final class ApplyLag {
     }
 
     /**
-     * Looks again.
+     * Updates and returns the lag.
      *
-     * @param applied index up to which the state is
-     * @param committed index that the leader has told, 0 if none has yet
-     * @param current whether an entry of the present term is applied: before that a leader may not know itself how much
-     *     is committed (thesis, section 6.4)
-     * @param now in nanoseconds
+     * @param committed the leader's commit index, or 0 if unknown
+     * @param current whether an entry of the current term is applied; until then the leader's commit index may be too
+     *     low (Raft thesis, section 6.4)
      */
     Seen look(long applied, long committed, boolean current, long now) {
         while (!missing.isEmpty() && missing.getFirst().upTo <= applied) {

@@ -18,17 +18,7 @@ import java.util.function.Supplier;
 /**
  * The dependencies of one group's components.
  *
- * @param id id in records and frames
- * @param name name in the API
- * @param config what its replica is told
- * @param restored what was found on disk
- * @param state its state
- * @param sessions client sessions of this node
- * @param events where its events go
- * @param node the node around it
- * @param environment clocks and threads
- * @param seed start of its numbers of reads and calls, other than in any earlier life of this node
- * @param lifetime how long it lasts
+ * @param seed the first id of reads and forwarded calls, which differs for each incarnation of the node
  * @param spreadTicks the period over which the elections of this node's groups are spread
  */
 public record GroupContext(

@@ -70,7 +70,7 @@ public final class GroupDriver {
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
-    // These four are replaced when a dropped replica makes room for an empty one.
+    // These four fields are replaced when an empty replica replaces a dropped one.
     private Replica replica;
     private Effects effects;
     private ReplicaSteps steps;
@@ -80,7 +80,7 @@ public final class GroupDriver {
     private boolean changed = true;
     private long applying;
     private boolean busy;
-    /** Where it stands in the {@link GroupScheduler}. */
+    /** This group's array index in the {@link GroupScheduler}. */
     int place;
 
     public GroupDriver(GroupContext groupContext, GroupOutlets outlets) {
@@ -174,7 +174,7 @@ public final class GroupDriver {
         return groupContext.id();
     }
 
-    /** Entry of its newest configuration. */
+    /** Returns the id of the newest configuration entry. */
     public EntryId configuration() {
         return replica.configuration();
     }
@@ -183,7 +183,7 @@ public final class GroupDriver {
         return coordinator;
     }
 
-    /** A motion from another thread: the group may have been deleted since that one looked, and has no log then. */
+    /** Submits another thread's request, or refuses it if the group has been deleted meanwhile. */
     public void ask(AdminRequest adminRequest, MembershipCoordinator.Answer answer) {
         MusterException gone = groupContext.lifetime().gone(null);
         if (gone == null) {
@@ -217,7 +217,6 @@ public final class GroupDriver {
         return proposals.collects();
     }
 
-    /** What callers may read by. */
     public ReadLeases readLeases() {
         return readLeases;
     }
@@ -261,12 +260,12 @@ public final class GroupDriver {
         }
     }
 
-    /** News of the node of a peer. */
+    /** Passes a change in a peer's reachability to the replica. */
     public void hear(Input news) {
         step(news);
     }
 
-    /** This node has had no turn since a tick. What it reads first has lain in its sockets for as long. */
+    /** Reports that the event loop was paused since a tick, so the next messages may be equally old. */
     void stoodStill(long since) {
         step(new Input.StoodStill(since));
         if (!status().membership().electorate().isOnly(groupContext.node().self())) {
@@ -374,7 +373,7 @@ public final class GroupDriver {
         }
     }
 
-    /** Ends a turn: batches what came in it, and carries out everything that the replica asked for. */
+    /** Ends a loop iteration: batches its calls and executes the replica's effects. */
     void finish() {
         boolean more = true;
         while (more) {
@@ -382,8 +381,8 @@ public final class GroupDriver {
             calls.turn(now);
             proposals.flush(replica.isSyncing(), outlets.tick());
             reads.turn(now);
-            // Before any message leaves: every lease read must see an announced commit, and no vote or
-            // transfer leaves a leader that still reads by itself
+            // Published before any message is sent: lease reads must see every announced commit, and must stop before a
+            // vote or a transfer is sent.
             readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();
             for (int i = 0; i < asked.size(); i++) {
@@ -399,7 +398,7 @@ public final class GroupDriver {
         busy = false;
     }
 
-    /** The first tick that it needs, unless something happens before. */
+    /** Returns the next tick that this group needs if no other input arrives. */
     long due() {
         return calls.waits() || reads.waits() || proposals.batched() > 0 || handoff.waits()
                 ? steps.given() + 1

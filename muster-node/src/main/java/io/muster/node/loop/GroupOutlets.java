@@ -10,36 +10,36 @@ import java.util.List;
 
 /** The destinations of the effects of a {@link GroupDriver}. */
 interface GroupOutlets {
-    /** Writes of this turn, in order. */
+    /** Returns the write batch of this loop iteration. */
     List<Write> unit();
 
-    /** Reads and writes of the log. */
+    /** Returns the mailbox of the log thread. */
     Mailbox<LogTask> log();
 
-    /** Committed entries. */
+    /** Returns the mailbox of a group's applier. */
     Mailbox<ApplyTask> applier(int group);
 
-    /** Snapshots that others want, or have. */
+    /** Returns the mailbox for snapshot transfers. */
     Mailbox<SnapshotTask> snapshotWorker();
 
-    /** Pieces of a snapshot. */
+    /** Returns the mailbox for received snapshot chunks. */
     Mailbox<SnapshotTask.Arrived> pieces();
 
     /** Puts a message on the control lane. */
     void send(Message message);
 
-    /** Ends this node's part in the cluster. */
+    /** Halts the node. */
     void halt(String reason);
 
     /** When a tick begins, in nanoseconds. */
     long timeOf(long tick);
 
-    /** Time of this turn, in nanoseconds. */
+    /** Returns the time of this loop iteration, in nanoseconds. */
     long now();
 
     /** Number of the present tick. */
     long tick();
 
-    /** This group has a part in the present turn, and wants to finish it. */
+    /** Schedules {@link GroupDriver#finish} for the end of this loop iteration. */
     void busy(GroupDriver group);
 }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 final class GroupScheduler {
-    /** Within so many ticks each group gets one in any case. */
+    /** Every group is ticked at least once within this many ticks. */
     private static final int ROUND = 300;
 
-    // in the order of their ids: a search boxes no id as a map would
+    // Sorted by id. Unlike a map lookup, a binary search does not box the id.
     private GroupDriver[] groups = new GroupDriver[0];
-    // the first tick that each of them needs, beside each other: all are compared in every tick
+    // The next tick that each group needs. A separate array, because every tick scans it.
     private long[] due = new long[0];
     private List<GroupDriver> busy = new ArrayList<>();
     private List<GroupDriver> finishing = new ArrayList<>();
@@ -43,7 +43,7 @@ final class GroupScheduler {
         }
     }
 
-    /** Not while the turn is being ended. */
+    /** Removes a group. Must not be called during {@link #finish}. */
     void remove(GroupDriver group) {
         mergeAdded();
         groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);
@@ -52,7 +52,7 @@ final class GroupScheduler {
         place();
     }
 
-    /** All get the next tick, since it is not known any more what each of them needs. */
+    /** Renumbers the groups. Their due ticks are lost, so all get the next tick. */
     private void place() {
         due = new long[groups.length];
         for (int i = 0; i < groups.length; i++) {
@@ -87,7 +87,7 @@ final class GroupScheduler {
         }
     }
 
-    /** Gives a tick to whoever needs it, and to some whose turn it is. */
+    /** Ticks the groups that are due, and a few others in rotation. */
     void tick(long tick) {
         mergeAdded();
         int turns = 1 + groups.length / ROUND;
@@ -100,12 +100,12 @@ final class GroupScheduler {
         next = groups.length == 0 ? 0 : (next + turns) % groups.length;
     }
 
-    /** This group has something to finish at the end of the turn. */
+    /** Records that a group has work to finish at the end of the iteration. */
     void busy(GroupDriver group) {
         busy.add(group);
     }
 
-    /** Ends the turn for all that had a part in it; tells the highest term among them. */
+    /** Finishes the iteration for all busy groups, and returns their highest term. */
     long finish() {
         mergeAdded();
         long term = 0;

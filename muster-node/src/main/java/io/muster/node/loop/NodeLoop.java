@@ -43,9 +43,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private static final int RUNS = 64;
     private static final int HELD_MAX = 1 << 12;
 
-    /** What the transport delivered, kept until the tick of this turn was given. */
+    /** An event from the transport, buffered until the groups have received the current tick. */
     private sealed interface Arrival {
-        /** Who it comes from, or whom it is about. */
+        /** Returns the key of the peer that the event concerns. */
         long peer();
 
         record Said(Message message) implements Arrival {
@@ -66,15 +66,15 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         record CallsDown(long peer) implements Arrival {}
     }
 
-    /** What the life cycle sees of the loop. */
+    /** The callbacks from the event loop to the node's supervisor. */
     public interface Life {
         /** Called once a tick, on the loop. */
         void ticked(long nowNanos);
 
-        /** Whether the word of a peer may count: what is known of it is durable. */
+        /** Returns whether a peer's messages may be processed, which requires its recorded identity to be durable. */
         boolean mayCount(long peer);
 
-        /** An address without a name got one. */
+        /** Called when a probe has identified the node at an address. */
         void identified(PeerAddress address, Hello who);
 
         /** A peer asks for the time of day, or reports its own. */
@@ -83,7 +83,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         /** A replica found a broken invariant. */
         void halt(String reason);
 
-        /** Why a call is refused that left nothing behind. */
+        /** Returns the exception for a call that the closing loop refuses before it has any effect. */
         MusterException closing(@Nullable CommandId id);
     }
 
@@ -94,11 +94,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, bell);
     private final Mailbox<Request> requests;
     private final GroupScheduler groups = new GroupScheduler();
-    // made once: a loop that turns for each frame would make them anew each time
+    // Cached to avoid an allocation in each iteration.
     private final Consumer<LoopEvent> onEvent = this::handle;
     private final Consumer<Request> onRequest = this::handle;
     private List<Arrival> arrived = new ArrayList<>();
-    // of peers that have just introduced themselves
+    // Events of newly connected peers, held until their identity is durable.
     private List<Arrival> held = new ArrayList<>();
     private List<Write> unit = new ArrayList<>();
     private Mailbox<LogTask> log;
@@ -139,7 +139,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         groups.add(group);
     }
 
-    /** Lets go of a group, on the loop. */
+    /** Removes a group. Must run on the event loop. */
     public void remove(GroupDriver group) {
         groups.remove(group);
     }
@@ -163,9 +163,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public int doWork(long nowNanos) {
-        // what is handled now had come before this turn was given its time: a heartbeat that is taken for older than it
-        // is would free a voter too early, and a question that is taken for older could be answered by a lease that is
-        // over (RD4)
+        // Time advances before messages are handled. Dating a heartbeat too early would end a voter's lease promise too
+        // soon, and dating a read too early could serve it from an expired lease.
         now = nowNanos;
         tick(nowNanos);
         arrivals();
@@ -182,13 +181,13 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         if (!unit.isEmpty()) {
             List<Write> full = unit;
             unit = new ArrayList<>();
-            // the way through a follower is the longer one: its bytes leave first
+            // Sends before the local write, because replication to a follower takes longer.
             transport.flush();
             if (!log.offer(new LogTask.Unit(full))) {
                 halt("the log thread takes no more writes");
             }
         }
-        // what has come meanwhile is found by the poll that follows
+        // The following poll finds any work that has arrived meanwhile.
         return 0;
     }
 
@@ -205,7 +204,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             if (life.mayCount(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.Said)) {
-                // a message may be lost, news of a connection may not
+                // Messages may be dropped at the limit, but connection events must be kept.
                 held.add(arrival);
             }
         }

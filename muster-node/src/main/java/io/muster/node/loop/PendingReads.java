@@ -32,7 +32,7 @@ final class PendingReads {
     private static final long PATIENCE_NANOS_MIN = Duration.ofMillis(50).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** Reads whose index is known and not applied yet; {@code asked} is null if nobody was asked for it. */
+    /** Reads that wait for an index to be applied. {@code asked} is the time of their ReadIndex request, if any. */
     private record Confirmed(long index, @Nullable Long asked, List<ReadCall> calls) {}
 
     private final NodePorts node;
@@ -47,12 +47,10 @@ final class PendingReads {
     private boolean leaderKnown;
 
     /**
-     * Nobody reads yet.
+     * Creates the read queue of a group.
      *
-     * @param seed start of the ids, other than in any earlier life of this node
-     * @param replica takes the questions
-     * @param admitted told the index of reads right before they may run
-     * @param readLeases where to tell what the answers prove
+     * @param seed the first request id, which differs for each incarnation of the node
+     * @param admitted receives the read index just before the reads may run
      */
     PendingReads(NodePorts node, long seed, Consumer<Input> replica, LongConsumer admitted, ReadLeases readLeases) {
         this.node = node;
@@ -66,12 +64,12 @@ final class PendingReads {
         this.leader = new Lane(seed | 1L, true);
     }
 
-    /** Reads that share their questions; the lowest bit of an id tells its lane. */
+    /** Reads that share ReadIndex requests. The lowest bit of a request id identifies the lane. */
     private final class Lane {
         private final boolean byLease;
         private List<ReadCall> fresh = new ArrayList<>();
         private List<ReadCall> asking = new ArrayList<>();
-        // all ids of this lane from firstId to lastId are of the round that is under way, if there is one
+        // The range of request ids in the current round, if there is one.
         private long firstId;
         private long lastId;
         private long askedAt;
@@ -137,12 +135,7 @@ final class PendingReads {
         }
     }
 
-    /**
-     * Somebody reads who has to wait, as far as he knows.
-     *
-     * @param applied what is applied here
-     * @param committed what this node knows to be committed
-     */
+    /** Queues a read that its caller could not serve from the published state. */
     void arrive(ReadCall call, long applied, long committed) {
         switch (call.need) {
             case QUORUM, COMMIT_INDEX -> quorum.fresh.add(call);
@@ -175,14 +168,14 @@ final class PendingReads {
         }
     }
 
-    /** The end of a turn: starts the next round if none is under way, or asks again. */
+    /** Starts the next round or repeats an overdue request, at the end of a loop iteration. */
     void turn(long now) {
         quorum.turn(now);
         leader.turn(now);
         readLeases.roundOpen(!quorum.asking.isEmpty());
     }
 
-    /** Whether anybody waits, and time matters. */
+    /** Returns whether any read is pending, so that the group needs ticks. */
     boolean waits() {
         return quorum.waits() || leader.waits() || !confirmed.isEmpty();
     }
@@ -191,7 +184,7 @@ final class PendingReads {
         return (id & 1) == 0 ? quorum : leader;
     }
 
-    /** A question was answered. */
+    /** Handles the reply to a ReadIndex request. */
     void answered(long id, long index, long applied) {
         laneOf(id).answered(id, index, applied);
     }
@@ -200,7 +193,7 @@ final class PendingReads {
         laneOf(id).refused(id, refusal, now);
     }
 
-    /** Everything up to here is applied on this node. */
+    /** Releases the reads that wait for this index or a lower one. */
     void applied(long index) {
         for (Confirmed next = confirmed.peek(); next != null && next.index <= index; next = confirmed.peek()) {
             admit(confirmed.remove());
@@ -227,7 +220,7 @@ final class PendingReads {
         }
     }
 
-    /** The leader changed: what the old one was asked will not be answered. */
+    /** Repeats open requests when the leader changes, because the old leader will not answer them. */
     void leaderIs(long key, long now) {
         leaderKnown = key != 0;
         if (leaderKnown) {
@@ -276,7 +269,7 @@ final class PendingReads {
                 : new NoQuorumException("no leader is known", election, null);
     }
 
-    /** Refuses all. */
+    /** Fails all pending reads. */
     void close(MusterException failure) {
         List<ReadCall> all = new ArrayList<>();
         for (Lane lane : List.of(quorum, leader)) {

@@ -22,7 +22,7 @@ public record PublishedStatus(
         int proposals,
         long quorumContact,
         @Nullable LeaderReport remote) {
-    /** The same of a node that has heard nobody after a tick, whatever the silence of its group had promised. */
+    /** Returns a copy whose last quorum contact is no later than a tick, even if the group is quiescent. */
     PublishedStatus heardUntil(long tick) {
         return new PublishedStatus(
                 status, leadingTerm, recovered, lag, proposals, Math.min(quorumContact, tick), remote);

@@ -15,7 +15,7 @@ public final class ReadLeases {
      *
      * @param until end of the lease
      * @param renewAt when a reader should ask for another one, so that the next readers need not wait for it
-     * @param index whoever reads must see everything up to here
+     * @param index the index that must be applied before a read
      */
     public record Lease(long until, long renewAt, long index) {}
 
@@ -23,18 +23,12 @@ public final class ReadLeases {
     private volatile long levelAt;
     private volatile boolean known;
 
-    /** Null while this node has none. Loop only. */
+    /** Sets the lease, or clears it with null. Only the event loop calls this. */
     public void lease(@Nullable Lease held) {
         lease = held;
     }
 
-    /**
-     * Takes over what the replica may answer by itself. Loop only.
-     *
-     * @param granted null if it may not
-     * @param ticks how long a new lease is
-     * @param timeOf when a tick begins
-     */
+    /** Publishes the replica's lease, which is null if it has none. Only the event loop calls this. */
     void hold(io.muster.raft.@Nullable Lease granted, int ticks, LongUnaryOperator timeOf) {
         Lease held = lease;
         if (granted == null) {
@@ -49,7 +43,7 @@ public final class ReadLeases {
         }
     }
 
-    /** The state is level with what was committed at a time or later. Loop only. */
+    /** Records that the state includes everything committed at a time. Only the event loop calls this. */
     public void levelWith(long askedAt) {
         if (!known || askedAt - levelAt > 0) {
             levelAt = askedAt;
@@ -63,8 +57,8 @@ public final class ReadLeases {
     }
 
     /**
-     * Whether this node has been level with a quorum since it was started. Before that its state may be that of a time
-     * long ago, and nothing stronger than LOCAL is served (RD6).
+     * Returns whether this node has caught up with a quorum since it started. Until then its state may be arbitrarily
+     * old, and a read above LOCAL must wait.
      */
     public boolean known() {
         return known;

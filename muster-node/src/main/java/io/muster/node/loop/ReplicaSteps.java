@@ -21,18 +21,13 @@ final class ReplicaSteps {
     private final IdentityFence fence;
     private final Effects effects;
     private final @Nullable StepObserver observer;
-    // after the latest step; null if nobody has asked since
+    // The cached status, which each step clears.
     private @Nullable Status status;
     // the newest tick that the replica was given
     private long given;
     private boolean begun;
     private boolean frozen;
 
-    /**
-     * Has taken none yet.
-     *
-     * @param effects get what the replica asks for
-     */
     ReplicaSteps(GroupContext groupContext, Replica replica, IdentityFence fence, Effects effects) {
         this.group = groupContext.id();
         this.replica = replica;
@@ -44,10 +39,10 @@ final class ReplicaSteps {
         }
     }
 
-    /** Something has happened in a tick. */
+    /** Passes an input and the current tick to the replica. */
     void take(Input input, long tick) {
         if (begun && input instanceof Input.StoodStill) {
-            // before the time that has passed meanwhile, in which a silent leader would take all others for heard
+            // The pause is reported first. Otherwise a quiescent leader would count the elapsed time as quorum contact.
             give(input);
             tick(tick);
         } else {
@@ -56,7 +51,7 @@ final class ReplicaSteps {
         }
     }
 
-    /** A tick has come; it is given once. */
+    /** Passes a tick to the replica, unless it has already received it. */
     void tick(long tick) {
         if (given != tick) {
             given = tick;

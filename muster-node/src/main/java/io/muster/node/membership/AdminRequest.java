@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It states the desired result, so it is idempotent. The encoding is a MessagePack map, {@code {members: [[id, kind,
  * address], ..]}} or {@code {leader: key}}. Unknown keys are skipped.
  *
- * @param changes what shall become of which node; empty to ask for another leader
- * @param leader node key of the next leader, 0 for whoever is best prepared
+ * @param changes the membership changes; empty for a leadership transfer
+ * @param leader the key of the transfer target, or 0 for the most suitable voter
  */
 public record AdminRequest(List<MemberChange> changes, long leader) {
     private static final int CHANGES_MAX = Membership.MEMBERS_MAX;
@@ -46,11 +46,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     /**
-     * Lets a group have the members of another one, and lets those vote who vote there or shall do so.
-     *
-     * @param group whose members change
-     * @param model whose members it shall have
-     * @return without changes if that is so
+     * Returns the request that gives a group the members and voters of {@code model}. It has no changes if they match.
      */
     public static AdminRequest towards(Membership group, Membership model) {
         List<MemberChange> changes = new ArrayList<>();
@@ -81,12 +77,9 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     }
 
     /**
-     * What is left to be done.
+     * Returns the changes that are still needed after any change in progress.
      *
-     * @param group its members now
-     * @param completed what is known of a member by now; founders say nothing but their ids in the log
-     * @param mayLead whether a node may lead, as far as that is known
-     * @return empty if all is as asked, or will be when the change that is under way has ended
+     * @param completed adds what handshakes have revealed about a member; the first log entry holds only ids
      * @throws IllegalArgumentException if it cannot be done, with the reason
      */
     List<Membership.Change> against(
@@ -118,7 +111,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return open;
     }
 
-    /** Who votes when these changes are made. */
+    /** Returns the voters after the given changes. */
     private static Map<Long, MemberInfo> voters(
             Membership group, List<Membership.Change> open, BiFunction<Long, MemberInfo, MemberInfo> completed) {
         Map<Long, MemberInfo> voters = new TreeMap<>();
@@ -140,12 +133,12 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return voters.stream().map(MemberInfo::id).sorted().toList();
     }
 
-    /** Witnesses alone would go on for ever, and nobody could say what the log has come to. */
+    /** Requires a voter that is not a witness. Witnesses alone could commit entries that no voter applies. */
     private static void demandState(Collection<MemberInfo> voters) {
         if (voters.stream().allMatch(MemberInfo::witness)) {
             throw new IllegalArgumentException("no voter with a state would be left");
         }
-        // whoever has told its address has told as well whether it is a witness
+        // A member's witness flag is known only once its address is known.
         if (voters.stream().allMatch(voter -> voter.witness() || voter.address().isEmpty())) {
             throw new IllegalArgumentException("it is not known yet whether a voter with a state would be left: "
                     + ids(voters)
@@ -169,7 +162,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     private static MemberInfo profile(MemberChange change, Standing present, MemberInfo known) {
         MemberInfo found = change.address().isEmpty() ? known : known.at(change.address());
         return switch (change.kind()) {
-            // whoever is a member stays what it is
+            // Adding an existing member does not change its role.
             case ADD, ADD_LEARNER ->
                 present == Standing.GONE ? found.rising(change.kind() == MemberChange.Kind.ADD) : found;
             case PROMOTE, DEMOTE -> found.rising(false);
@@ -199,7 +192,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         return Payload.wrap(packer.toByteArray());
     }
 
-    /** Null if the bytes are no motion that this build understands. */
+    /** Decodes a request, or returns null if this release does not understand it. */
     static @Nullable AdminRequest decode(byte[] bytes) {
         try {
             Unpacker in = new Unpacker(bytes);

@@ -21,21 +21,23 @@ import java.util.List;
  */
 @ConfinedTo("loop")
 final class Autopilot {
-    /** A learner this close to the end of the log is worth a question; the core knows exactly. */
+    /**
+     * Promotion is attempted for a learner within this many entries of the log's end. The core makes the exact check.
+     */
     private static final long NEARLY_ENTRIES = 1024;
 
     private final NodePorts node;
     private final DeadMemberCleanup dead;
-    // what was looked at last; nothing is due as long as all of it is as it was
+    // The inputs of the last check, which is skipped while they are unchanged.
     private Membership known = Membership.NONE;
     private long news;
-    // whether it depends on more than that, too
+    // Whether the check must be repeated even with unchanged inputs.
     private boolean pending;
     private boolean keepsMembers;
-    // when members are named that have introduced themselves, though others have not
+    // When to record the known directory ids without waiting for the remaining members.
     private long nameAt;
     private boolean naming;
-    // what members were compared with last, and since when
+    // The configuration last checked for readmissions, and when it was first seen.
     private Membership compared = Membership.NONE;
     private long comparedSince;
 
@@ -44,11 +46,7 @@ final class Autopilot {
         this.dead = new DeadMemberCleanup(node.config().membership().autopilot(), node.self(), node::connected);
     }
 
-    /**
-     * What is to be changed now; empty if nothing is, or if a change is under way.
-     *
-     * @param seen a leader as it was lately
-     */
+    /** Returns the changes that the leader should make now; none while another change is in progress. */
     List<Membership.Change> due(Status seen, long now) {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.news() == news;
@@ -74,13 +72,13 @@ final class Autopilot {
             return List.of();
         }
         if (!all.isEmpty()) {
-            // it may be refused: then it is due again
+            // Forces another check, because the change may be refused.
             known = Membership.NONE;
         }
         return all;
     }
 
-    /** Learners that shall vote and hold the log, as far as is known, and members that have moved. */
+    /** Adds the promotions of learners that have caught up, and the updates of changed addresses. */
     private void present(Status seen, List<Membership.Change> due) {
         pending = false;
         for (Membership.Member member : seen.membership().members()) {
@@ -94,7 +92,7 @@ final class Autopilot {
             pending |= rises;
             if (moved || ready) {
                 MemberInfo next = logged.at(moved ? address : logged.address()).rising(rises && !ready);
-                // whoever gets a vote is named: nobody else's data may give it later
+                // A promotion records the directory id, so that no other directory can use this vote later.
                 MemberInfo named = node.peerAdmission().completed(member.key(), next);
                 due.add(new Membership.Change(
                         member.key(), ready ? Standing.VOTER : member.standing(), named.encode()));
@@ -106,15 +104,12 @@ final class Autopilot {
         return seen.peers().stream().anyMatch(peer -> peer.peer() == key && holdsLog(seen, peer));
     }
 
-    /** Whether a peer holds the log of a leader but for what may be on its way. */
+    /** Returns whether a peer has the leader's log, except for entries that may be in flight. */
     static boolean holdsLog(Status seen, Status.PeerStatus peer) {
         return peer.match() > 0 && peer.match() + NEARLY_ENTRIES > seen.last();
     }
 
-    /**
-     * Members that other groups have taken in again, with other data than this one knows them by. They do not ask any
-     * more.
-     */
+    /** Readmits members that other groups have already readmitted with a new directory id, since they no longer ask. */
     private void again(Membership group, long now, List<Membership.Change> due) {
         if (!group.equals(compared)) {
             compared = group;
@@ -128,19 +123,19 @@ final class Autopilot {
             }
             boolean asks = node.peerAdmission().claims().all().stream()
                     .anyMatch(claim -> NodeKey.of(claim.id()) == member.key());
-            // a connection of its former life may stand for a while, if its machine went without a word
+            // A connection of the previous incarnation may linger after its machine has crashed.
             HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
             boolean former = last != null && last.data() != shown;
-            // that life had ended before the log could name the next one, so whoever was heard since is not it
+            // That incarnation ended before the log recorded the next, so any later message is from a newer one.
             boolean lives = node.silenceNanos(member.key()) <= now - comparedSince;
             if (asks || former || !node.responsive(member.key())) {
-                // it has lost these data as well, and the next ones were refused until the log names them
+                // The member may have lost this directory too; its next one is rejected until the log records it.
                 pending = true;
             } else if (lives) {
                 boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
                 again(member, logged.withData(shown).witness(witness), due);
             } else {
-                // no vote for data that may be gone
+                // Does not promote a member whose directory may be lost.
                 due.removeIf(change -> change.key() == member.key());
                 pending = true;
             }
@@ -156,10 +151,7 @@ final class Autopilot {
         }
     }
 
-    /**
-     * Nodes that want to become members, and members that have lost their data: these go back to being learners, under
-     * the new data, and rise again from there.
-     */
+    /** Admits joining nodes. Readmits members that have lost their data as learners, with their new directory id. */
     private void claims(Membership group, List<Membership.Change> due) {
         for (JoinRequests.Claim claim : node.peerAdmission().claims().all()) {
             long key = NodeKey.of(claim.id());
@@ -178,9 +170,9 @@ final class Autopilot {
     }
 
     /**
-     * Whether members are named for their own sake. Founders know nothing of each other but their ids; as soon as it
-     * stands in the log by which data they are known, also a member that has never met one of them notices when that
-     * has lost its data. One entry for all of them is enough, so it waits a little for those who have not come yet.
+     * Returns whether to append a configuration only to record directory ids. The first entry has none, and with them
+     * any member can detect that a peer has lost its data. Waits briefly for missing members, so that one entry covers
+     * all.
      */
     private boolean isWorthAnEntry(Membership group, List<Membership.Change> names, long now) {
         if (group.members().size() == 1) {
@@ -198,7 +190,7 @@ final class Autopilot {
         return worth;
     }
 
-    /** Where something changes anyway, the entry also says what else is known: newcomers have to find the others. */
+    /** Adds newly known member details to a change, because new members need the addresses of the others. */
     List<Membership.Change> completed(Membership group, List<Membership.Change> changes) {
         List<Membership.Change> all = new ArrayList<>(changes);
         for (Membership.Member member : group.members()) {

@@ -25,23 +25,13 @@ final class DeadMemberCleanup {
     private final Map<Long, Long> silentSince = new TreeMap<>();
     private long term;
 
-    /**
-     * Has seen nobody yet.
-     *
-     * @param self key of this node
-     * @param connected whether there is a connection to a node
-     */
     DeadMemberCleanup(MusterConfig.Autopilot rules, long self, LongPredicate connected) {
         this.rules = rules;
         this.self = self;
         this.connected = connected;
     }
 
-    /**
-     * The removal of the one that has been silent for the longest time; empty if nobody is to go.
-     *
-     * @param seen a leader as it was lately
-     */
+    /** Returns the removal of the member that has been disconnected longest, or nothing if none is due. */
     List<Membership.Change> due(Status seen, long now) {
         if (rules.deadAfter().isZero()) {
             return List.of();
@@ -66,7 +56,7 @@ final class DeadMemberCleanup {
                 .orElse(List.of());
     }
 
-    /** Also of one that lost its vote with its data, and was to get it back. */
+    /** Returns whether a member is a voter, or a learner that awaits promotion, as after a readmission. */
     private static boolean keepsPlace(Membership.@Nullable Member member) {
         return member != null
                 && (member.standing() == Standing.VOTER || MemberInfo.of(member).rises());

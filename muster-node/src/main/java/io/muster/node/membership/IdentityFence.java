@@ -27,19 +27,18 @@ public final class IdentityFence {
     private final PeerAdmission others;
     private final Supplier<Membership> newest;
     private final BooleanSupplier complete;
-    // what was looked at last
+    // The inputs of the last check, and the members whose directory did not match.
     private Membership known = Membership.NONE;
     private long news = -1;
     private Set<Long> strangers = Set.of();
-    // what the replica was told last
+    // The value last passed to the replica.
     private boolean disowned;
 
     /**
-     * Has looked at nobody yet.
+     * Creates the fence of a group.
      *
-     * @param group the group
-     * @param newest its newest configuration, committed or not: else two members that hold everything could wait for a
-     *     third one for ever
+     * @param newest supplies the newest configuration, even if uncommitted; otherwise two up-to-date members could wait
+     *     forever for a third
      */
     public IdentityFence(int group, long self, PeerAdmission others, Supplier<Membership> newest) {
         this(group, self, others, newest, () -> true);
@@ -56,9 +55,9 @@ public final class IdentityFence {
     }
 
     /**
-     * Whether a message counts. The others may have taken a member in again while this node was away. If it leads,
-     * nobody else could bring this node up to date; so it is heard as a leader and as a candidate. It holds the entry
-     * that has taken it in, and with it all that was acknowledged before.
+     * Returns whether to accept a message. A member with a new directory is still accepted as a leader or candidate: it
+     * may have been readmitted while this node was down, and only the leader can update this node. Its log then holds
+     * the readmission and everything acknowledged before it.
      */
     public boolean hears(Message message) {
         return switch (message) {
@@ -75,14 +74,14 @@ public final class IdentityFence {
         };
     }
 
-    /** By this group alone: the log of another one, from which this node was removed, will never know more. */
+    /** Decides by this group's configuration only, because the log of a group that removed this node stays stale. */
     private boolean mayAsk(long key) {
         return !others.peerRegistry().isAheadOfLog(key) || (newest.get().member(key) != null && knows(key));
     }
 
     /**
-     * Whether a message may leave. A node whose data are not what they were, or whose cluster was given up, has no say
-     * in who leads.
+     * Returns whether to send a message. A node with a replaced directory or an abandoned cluster stays out of
+     * elections.
      */
     public boolean says(Message message) {
         boolean election = message instanceof Message.Vote || message instanceof Message.VoteReply;
@@ -90,14 +89,14 @@ public final class IdentityFence {
     }
 
     /**
-     * Whoever is there when a group begins has its first entry; without that, it was lost here. Unless this node came
-     * later: then it waits for the groups of the application, and may have a vote before it has heard of them.
+     * Returns false if this node may have lost the group's log, since every initial member has the first entry. A node
+     * that joined later may vote in a static group before it has received any entry.
      */
     private boolean began() {
         return !newest.get().members().isEmpty() || !others.keeps() || (group >= 0 && !others.wasQuarantined());
     }
 
-    /** What the replica has to be told of its own place, null if nothing has changed. */
+    /** Returns the input that tells the replica whether its directory is recognized, or null if that is unchanged. */
     public Input.@Nullable Disowned takeDisowned() {
         boolean now = !knows(self);
         if (now == disowned) {
@@ -113,7 +112,7 @@ public final class IdentityFence {
         }
         Membership now = newest.get();
         long latest = others.news();
-        // nearly always the very same one
+        // The comparison is cheap, because it is almost always the same instance.
         if (latest != news || !Objects.equals(now, known)) {
             strangers = strangers(now);
             known = now;
@@ -127,7 +126,7 @@ public final class IdentityFence {
         for (Membership.Member member : now.members()) {
             long key = member.key();
             long named = MemberInfo.of(member).data();
-            // while a change takes its vote away the old one counts as well, and that was given by other data
+            // A demoted member still votes in the joint configuration, but that vote belongs to its old directory.
             boolean leaves = member.outgoing() && member.standing() != Standing.VOTER;
             boolean doubted = strangers.contains(key) || others.peerRegistry().isAheadOfLog(key);
             boolean other = key == self
@@ -140,7 +139,7 @@ public final class IdentityFence {
         return found;
     }
 
-    /** Whether a member that is known by some data speaks with other ones. */
+    /** Returns whether the recorded and the presented directory ids are both known and differ. */
     static boolean isOther(long named, long shown) {
         return named != 0 && shown != 0 && named != shown;
     }

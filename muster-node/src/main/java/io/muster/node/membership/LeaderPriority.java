@@ -27,18 +27,16 @@ final class LeaderPriority {
     private long lookAt;
     private long term;
     private long candidate;
-    // where the log ended at the last look
+    // The last log index at the previous check.
     private long ended;
-    // looks in a row that have found this candidate, and how many are needed
+    // The consecutive checks that have found this candidate, and how many are needed.
     private int found;
     private int needed = LOOKS;
     private long handedOverAt;
 
     /**
-     * Has not looked yet.
-     *
-     * @param eagerness how much a peer wants to lead, as {@link MusterConfig.Leadership#eagerness()}; 0 while there is
-     *     no contact
+     * Creates the check. {@code eagerness} returns a peer's {@link MusterConfig.Leadership#eagerness()}, or 0 without
+     * contact.
      */
     LeaderPriority(MusterConfig config, LongToIntFunction eagerness) {
         this.own = config.leadership().eagerness();
@@ -46,12 +44,7 @@ final class LeaderPriority {
         this.pause = config.timing().electionTimeout().toNanos();
     }
 
-    /**
-     * Who is to take over now.
-     *
-     * @param seen a leader as it was lately
-     * @return node key, 0 if nobody is
-     */
+    /** Returns the key of the voter that should take over now, or 0 if there is none. */
     long due(Status seen, long now) {
         if (looked && lookAt - now > 0) {
             return 0;
@@ -81,7 +74,7 @@ final class LeaderPriority {
                 .filter(peer -> eagerness.applyAsInt(peer.peer()) > own)
                 .filter(peer -> seen.membership().electorate().voters().contains(peer.peer()))
                 .filter(peer -> peer.match() >= ended && Autopilot.holdsLog(seen, peer))
-                // by its key if several are equal: always the same one
+                // The key breaks ties, so that the choice is stable.
                 .max(Comparator.comparingInt((Status.PeerStatus peer) -> eagerness.applyAsInt(peer.peer()))
                         .thenComparingLong(Status.PeerStatus::peer))
                 .map(Status.PeerStatus::peer)

@@ -9,12 +9,7 @@ final class LogStallDetector {
     private long durable = -1;
     private long since;
 
-    /**
-     * How long nothing has become durable although something waits for it.
-     *
-     * @param seen the replica as it was lately
-     * @return nanoseconds
-     */
+    /** Returns for how many nanoseconds pending writes have made no progress. */
     long lasts(Status seen, long now) {
         if (seen.durable() != durable || seen.durable() >= seen.last()) {
             durable = seen.durable();

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCoordinator {
     private static final int REMOTE_MAX = 1024;
 
-    /** Hears what has become of a motion: null if it has begun or is fulfilled, else why not. */
+    /** Receives the outcome of a request: null if it has begun or is already fulfilled, otherwise the refusal. */
     public interface Answer extends Consumer<@Nullable MusterException> {}
 
     private final int group;
@@ -51,18 +51,17 @@ public final class MembershipCoordinator {
     private boolean followsPriority = true;
     private long requests;
     private long tokens;
-    // put to the replica
+    // Requests submitted to the local replica, by token.
     private final Map<Long, Answer> asked = new HashMap<>();
-    // sent to the leader
+    // Requests forwarded to the leader, by token.
     private final Map<Long, Answer> sent = new HashMap<>();
 
     /**
-     * Nobody has asked yet.
+     * Creates the coordinator of a group.
      *
-     * @param replica takes questions, and answers them by effects of the same turn
-     * @param status of the replica
-     * @param batched bytes that the replica gets in this turn
-     * @param seed start of the tokens, as those of {@code WriteRouter}, but negative
+     * @param replica takes requests, and answers with effects in the same loop iteration
+     * @param batched supplies the bytes of proposals that the replica has not received yet
+     * @param seed the start of the tokens, which are negative to distinguish them from those of writes
      */
     public MembershipCoordinator(
             int group,
@@ -108,7 +107,7 @@ public final class MembershipCoordinator {
         placement.leads(self);
     }
 
-    /** The answers of a peer will not come. */
+    /** Fails the forwarded requests if the disconnected peer is the leader. */
     public void disconnected(long peer) {
         if (peer == leader) {
             List<Answer> lost = new ArrayList<>(sent.values());
@@ -139,7 +138,7 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** Another node has sent a motion. */
+    /** Handles a request that another node has forwarded. */
     public void received(RemoteCall call, Payload bytes) {
         AdminRequest adminRequest = AdminRequest.decode(bytes.toArray());
         Answer answer = refusal -> node.send(
@@ -161,7 +160,7 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** The leader's answer to a motion of this node; false if the token is none of these. */
+    /** Handles the leader's reply to a forwarded request. Returns false if the reply belongs to a write. */
     public boolean reply(Call.Reply reply) {
         Answer answer = sent.remove(reply.token());
         if (answer != null) {
@@ -210,7 +209,7 @@ public final class MembershipCoordinator {
         return new MembershipException(MembershipException.Reason.IMPOSSIBLE, why);
     }
 
-    /** The replica has taken up what it was asked for. */
+    /** Reports that the replica has accepted a request. */
     public void began(long request) {
         Answer answer = asked.remove(request);
         if (answer != null) {
@@ -218,7 +217,7 @@ public final class MembershipCoordinator {
         }
     }
 
-    /** The replica has refused what it was asked for. */
+    /** Reports that the replica has refused a request. */
     public void refused(long request, Refusal refusal) {
         Answer answer = asked.remove(request);
         if (answer != null) {
@@ -232,11 +231,7 @@ public final class MembershipCoordinator {
         }
     }
 
-    /**
-     * Submits the changes of the autopilot, and transfers leadership if another voter should lead.
-     *
-     * @param seen the replica as it was lately
-     */
+    /** Submits the changes of the autopilot, and transfers leadership if another voter should lead. */
     public void tick(Status seen, long now) {
         boolean unfit = placement.isUnfit(seen, now);
         if (seen.role() == Role.LEADER && unfit) {

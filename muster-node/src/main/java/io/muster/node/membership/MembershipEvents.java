@@ -17,11 +17,7 @@ public final class MembershipEvents {
     private final String self;
     private Membership told;
 
-    /**
-     * Tells nothing of what was so before.
-     *
-     * @param known members at the start
-     */
+    /** Creates a source that reports changes relative to the {@code known} members. */
     public MembershipEvents(String group, String self, Membership known) {
         this.group = group;
         this.self = self;

@@ -30,28 +30,28 @@ public final class AddressBook {
     private final long self;
     private final KnownMembers knownMembers;
     private final Map<Long, PeerAddress> named = new ConcurrentHashMap<>();
-    // configured without an id
+    // Addresses configured without a node id.
     private final List<PeerAddress> bare = new ArrayList<>();
-    // where others have said that members are, while there was need to know that
+    // Member addresses that peers have reported.
     private final Set<PeerAddress> told = new LinkedHashSet<>();
-    // of the last look-up
+    // The result of the last discovery lookup.
     private List<PeerAddress> found = List.of();
-    // to be asked for the id of the node there
+    // Addresses to probe for their node id.
     private final Set<PeerAddress> asked = new LinkedHashSet<>();
-    // whom this node connects with, and until when if they are no members any more
+    // The peers to connect to, and for former members the time at which to disconnect.
     private Map<Long, PeerAddress> served = Map.of();
     private final Map<Long, Long> leaving = new TreeMap<>();
-    // nodes that take this one for a member, and that its log does not know yet: one of them may lead
+    // Nodes that list this node as a member but are not in its log yet. One of them may be the leader.
     private final Map<Long, PeerAddress> newcomers = new TreeMap<>();
     private boolean seeksLeader;
-    // connections to be made anew
+    // Peers to reconnect to.
     private final Set<Long> stale = new TreeSet<>();
     private boolean changed = true;
 
     /**
-     * Knows what is configured.
+     * Creates an address book from the configured peers.
      *
-     * @param joins whether the configured nodes have to be asked first, since this one is no member
+     * @param joins whether this node is not a member yet, and so must probe the peers first
      */
     public AddressBook(KnownMembers knownMembers, MusterConfig config, boolean joins) {
         this.self = NodeKey.of(config.node().id());
@@ -66,15 +66,14 @@ public final class AddressBook {
         asked.addAll(bare);
     }
 
-    /** Whose addresses these are. */
     KnownMembers knownMembers() {
         return knownMembers;
     }
 
     /**
-     * The members have changed.
+     * Updates the addresses after a membership change.
      *
-     * @param grace until when those who are none any more are still served, so that they hear of it
+     * @param grace the time until which removed members stay connected, so that they learn of their removal
      */
     public void follow(long grace) {
         Set<Long> members = knownMembers.members().keySet();
@@ -89,14 +88,14 @@ public final class AddressBook {
         changed = true;
     }
 
-    /** All addresses that discovery knows now; those that it knew before and nobody was found at are forgotten. */
+    /** Takes a discovery result, and stops probing addresses that are no longer listed. */
     public void lookedUp(List<PeerAddress> addresses) {
         found = List.copyOf(addresses);
         changed |= asked.removeIf(
                 address -> !bare.contains(address) && !told.contains(address) && !found.contains(address));
     }
 
-    /** Asks again at addresses behind which nobody is known who can be reached. */
+    /** Probes the addresses at which no reachable node is known. */
     public void refresh(LongPredicate alive) {
         List<PeerAddress> candidates = new ArrayList<>(bare);
         candidates.addAll(told);
@@ -119,17 +118,14 @@ public final class AddressBook {
         return profile.address().isEmpty() ? null : PeerAddress.parse(profile.id(), profile.address());
     }
 
-    /**
-     * Asks members that are silent and would have to dial this node: one that has a reason not to tells it only to
-     * those who ask.
-     */
+    /** Probes unreachable members that should dial this node. Only a probe reveals why they refuse to connect. */
     public void askSilent(LongPredicate alive) {
         ask(key -> key < self && !alive.test(key));
     }
 
     /**
-     * Who leads. Where nobody does, the others are asked for their leader: it may have become a member while this node
-     * was away, and whoever leads must be heard whatever the own log says of him (thesis, section 4.1).
+     * Records the leaders, and probes all members if a group has none. The leader may have joined while this node was
+     * down, and must be accepted even if the local log does not list it (Raft thesis, section 4.1).
      *
      * @param leaders keys of the leaders of all groups, with 0 for a group of which none is known
      */
@@ -150,7 +146,7 @@ public final class AddressBook {
         return members.isEmpty() || members.stream().anyMatch(key -> address(key) == null);
     }
 
-    /** Asks all members, also those that this node talks with: who asks tells at the same time what he wants. */
+    /** Probes all members, even connected ones, because a probe also carries this node's request to join. */
     public void askAll() {
         ask(key -> key != self);
     }
@@ -164,7 +160,7 @@ public final class AddressBook {
         }
     }
 
-    /** A node has answered at an address that had no name. Nobody talks with a node that it does not know. */
+    /** Records the node that answered a probe. The transport connects only to nodes that are known by id. */
     public void identified(PeerAddress at, Hello who) {
         if (!asked.remove(at)) {
             return;
@@ -174,7 +170,7 @@ public final class AddressBook {
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
         if (members.isEmpty() ? who.passport().knowsYou() : members.containsKey(who.key())) {
             if (told.contains(at)) {
-                // what is configured, and works, counts more
+                // A working configured address takes precedence.
                 named.putIfAbsent(who.key(), address);
             } else {
                 named.put(who.key(), address);
@@ -192,12 +188,12 @@ public final class AddressBook {
         }
     }
 
-    /** Breaks all connections and makes them anew, since there is news to be told in a handshake. */
+    /** Reconnects to all peers, so that new handshakes announce this node's changed state. */
     public void renewAll() {
         renew(served.keySet());
     }
 
-    /** The same with these nodes. */
+    /** Reconnects to the given peers. */
     void renew(Collection<Long> keys) {
         stale.addAll(keys);
         changed = true;

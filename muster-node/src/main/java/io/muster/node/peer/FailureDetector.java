@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * alive} and the counts.
  */
 public final class FailureDetector {
-    /** Told by the loop when a peer comes and goes. */
+    /** Receives changes in the reachability of peers, on the event loop. */
     public interface Listener {
-        /** In contact, for the first time or again. */
+        /** Called when contact with a peer begins or resumes. */
         void joined(long peer);
 
-        /** Silent, or its connection broke. */
+        /** Called when a peer stops responding or its connection breaks. */
         void suspected(long peer);
 
-        /** What groups without calls go by. At first all are silent. */
+        /**
+         * Reports whether a peer is silent, which quiescent groups use instead of heartbeats. All peers start silent.
+         */
         void silent(long peer, boolean is);
     }
 
@@ -71,7 +73,7 @@ public final class FailureDetector {
         return transport.silenceNanos(peer) < responsiveNanos;
     }
 
-    /** Looks after these members from now on. */
+    /** Sets the members to monitor. */
     @ConfinedTo("loop")
     public void follow(Collection<Long> members, Listener listener) {
         Map<Long, Contact> next = new LinkedHashMap<>();
@@ -89,7 +91,7 @@ public final class FailureDetector {
         peers = next;
     }
 
-    /** Asks the transport. */
+    /** Updates the state of each peer from the transport. */
     @ConfinedTo("loop")
     public void tick(long now, Listener listener) {
         peers.forEach((key, peer) -> {
@@ -112,7 +114,9 @@ public final class FailureDetector {
         });
     }
 
-    /** Lengthens the silence limit: with very many groups, telling them all would make this node silent in turn. */
+    /**
+     * Extends the silence limit. With very many groups, reporting a silent peer to all of them stalls this node too.
+     */
     public void tolerate(long nanos) {
         silenceMax = configuredSilence + nanos;
     }

@@ -13,22 +13,18 @@ import java.util.Map;
 /** Holds the pending requests of nodes that want to be admitted or readmitted. */
 @ConfinedTo("loop")
 public final class JoinRequests {
-    /** Whoever wants something asks again at least every two seconds. */
+    /** A request expires after this time. A waiting node repeats it at least every two seconds. */
     static final long LASTS_NANOS = 10_000_000_000L;
 
     private static final int MAX = 64;
 
     /**
-     * What one of them wants.
+     * The request of one node.
      *
-     * @param id id of the node
-     * @param address where it may be dialled
-     * @param data number of the data with which it comes
-     * @param joins whether groups without it shall take it in; one that was removed and has kept its data wants nothing
-     * @param votes whether it wants to vote
-     * @param lost whether it was a member with other data
-     * @param at when it has last said so
-     * @param witness whether it keeps no state
+     * @param data its directory id
+     * @param joins whether groups that lack the node should add it; false for a removed node that has kept its data
+     * @param lost whether it was a member with another directory
+     * @param at when the request was last received
      */
     public record Claim(
             String id,
@@ -42,7 +38,7 @@ public final class JoinRequests {
 
     private final Map<Long, Claim> claims = new LinkedHashMap<>();
 
-    /** Somebody has said what it wants. */
+    /** Records the request in a peer's handshake. */
     void put(Hello theirs, boolean lost, long now) {
         HandshakeInfo shown = theirs.passport();
         if (claims.size() < MAX || claims.containsKey(theirs.key())) {
@@ -63,12 +59,12 @@ public final class JoinRequests {
         claims.remove(key);
     }
 
-    /** Whoever has left a group wants nothing of what it said before; if it runs and wants to join it asks again. */
+    /** Drops the requests of removed members. A node that still wants to join asks again. */
     public void left(Membership before, Membership now) {
         claims.keySet().removeIf(key -> before.member(key) != null && now.member(key) == null);
     }
 
-    /** Forgets those who want nothing any more: one that was granted must not undo a later removal. */
+    /** Drops expired and fulfilled requests. A fulfilled one could otherwise undo a later removal. */
     void tick(long now, LoggedMembership logs) {
         if (!claims.isEmpty()) {
             claims.entrySet()
@@ -78,7 +74,7 @@ public final class JoinRequests {
         }
     }
 
-    /** All of them; a copy. */
+    /** Returns a copy of the pending requests. */
     public Collection<Claim> all() {
         return claims.isEmpty() ? List.of() : Collections.unmodifiableCollection(List.copyOf(claims.values()));
     }

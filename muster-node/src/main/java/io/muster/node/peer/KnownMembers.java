@@ -19,7 +19,7 @@ public final class KnownMembers {
     private volatile Map<Long, MemberInfo> members = Map.of();
     private boolean outdated = true;
 
-    /** A group has another configuration than before. */
+    /** Records that a group's configuration has changed. */
     @ConfinedTo("loop")
     void outdated() {
         outdated = true;
@@ -31,7 +31,7 @@ public final class KnownMembers {
         return outdated;
     }
 
-    /** Takes over the newest configurations of all groups. */
+    /** Rebuilds the list from the newest configurations of all groups. */
     @ConfinedTo("loop")
     public void follow(Collection<Membership> groups) {
         TreeMap<String, Long> order = new TreeMap<>();
@@ -40,7 +40,7 @@ public final class KnownMembers {
             for (Membership.Member member : group.members()) {
                 MemberInfo profile = MemberInfo.of(member);
                 MemberInfo other = found.get(member.key());
-                // the groups change one after the other: one that knows an address is further than one that does not
+                // Groups change one at a time, and an entry with an address is newer than one without.
                 if (other == null || other.address().isEmpty()) {
                     found.put(member.key(), profile);
                 }
@@ -53,7 +53,7 @@ public final class KnownMembers {
         outdated = false;
     }
 
-    /** All members by their keys, in the order of their ids; empty if this node was not taken in yet. */
+    /** Returns the members by key, ordered by id; empty until this node is admitted. */
     public Map<Long, MemberInfo> members() {
         return members;
     }

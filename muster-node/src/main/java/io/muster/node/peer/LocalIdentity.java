@@ -79,7 +79,7 @@ public final class LocalIdentity {
     /** A peer has recorded another directory for this node. The key is 0 if the peer is unknown. */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.now();
-        // A removed member judges by a log that has ended.
+        // The log of a removed member is stale.
         if (peer != 0 && logs.hasLeft(peer, self, own)) {
             return;
         }

@@ -46,8 +46,8 @@ record LoggedMembership(
     }
 
     /**
-     * Whether a peer is no member any more. Once a group names the data of this node, those that do not have no say:
-     * they may be anywhere in a past that they are catching up with.
+     * Returns whether a peer is no longer a member. Once any group records this node's directory, groups that do not
+     * are ignored, because they may still be replaying old configurations.
      */
     boolean hasLeft(long peer, long self, NodeMetadata own) {
         List<Status> named = groups.get().stream()
@@ -56,7 +56,7 @@ record LoggedMembership(
         if (named.isEmpty()) {
             return any() && member(peer) == null;
         }
-        // where it may vote before it is named, as Diary.isMeant has it
+        // The groups in which this node may vote before its directory is recorded; see NodeMetadata.isMeant.
         List<Status> founded = own.arrives() ? List.of() : own.joins() ? staticGroups.get() : groups.get();
         return Stream.concat(named.stream(), founded.stream().filter(each -> knowsBy(each, self, 0)))
                 .allMatch(each -> each.membership().member(peer) == null);
@@ -67,7 +67,7 @@ record LoggedMembership(
         return member != null && MemberInfo.of(member).data() == data;
     }
 
-    /** Whether a group that every member has does not know this one. */
+    /** Returns whether any static group lacks the node. */
     boolean lacks(long key) {
         return staticGroups.get().stream().anyMatch(each -> each.membership().member(key) == null);
     }
@@ -82,7 +82,7 @@ record LoggedMembership(
         return groups.get().stream().allMatch(each -> each.leader() == 0);
     }
 
-    /** How many vote in the group that has the most; 0 if a node has no vote in one of them. */
+    /** Returns the largest number of voters in any group, or 0 if the node is not a voter in all of them. */
     int voters(long self) {
         int most = 0;
         for (Status each : unplaced.get()) {
@@ -96,9 +96,8 @@ record LoggedMembership(
     }
 
     /**
-     * Whether every group that a node is a member of names these data for good: by a configuration that is committed,
-     * whatever change has begun since. While such a change takes its vote away the old one counts as well, and that was
-     * given by other data.
+     * Returns whether all groups of a node have committed its directory id. False while a joint configuration demotes
+     * the node, because its outgoing vote belongs to the old directory.
      */
     boolean name(long key, long data) {
         boolean found = false;
@@ -119,8 +118,8 @@ record LoggedMembership(
     }
 
     /**
-     * Whether the newest configuration, committed or not, gives a node its vote and names its data. It was a learner
-     * with these data before, by an entry that was committed, though a log that was just opened may not know it.
+     * Returns whether the newest configuration lists the node as a voter with a directory id. An earlier entry that
+     * added it as a learner is then committed, even if a newly opened log does not show that.
      */
     private static boolean isVoter(Status group, long key) {
         Membership.Member member = group.membership().member(key);
@@ -144,14 +143,14 @@ record LoggedMembership(
                                         && MemberInfo.of(member).data() == data));
     }
 
-    /** Whether one of the groups names these data already; the others may be behind. */
+    /** Returns whether any group has committed this directory id for the node. */
     boolean nameAnywhere(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.committed().member(key))
                 .anyMatch(member -> member != null && MemberInfo.of(member).data() == data);
     }
 
-    /** Whether one of the groups names other data. */
+    /** Returns whether any group records a different directory id for the node. */
     boolean nameOthers(long key, long data) {
         return groups.get().stream()
                 .map(each -> each.membership().member(key))
@@ -161,8 +160,8 @@ record LoggedMembership(
     }
 
     /**
-     * How new the configurations are by which a member is known: the sum of their indexes over all groups that the
-     * other one has as well.
+     * Returns the sum of the committed configuration indexes of a member's static groups. Nodes compare it to find
+     * which has the newer membership.
      */
     long configured(long key) {
         return staticGroups.get().stream()

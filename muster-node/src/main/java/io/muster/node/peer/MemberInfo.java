@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known
- * @param data id of the data directory that counts as this member, 0 if whichever it showed first
- * @param rises whether it shall vote as soon as it holds the log
+ * @param data the member's directory id; 0 accepts the first one that it presented
+ * @param rises whether it is to be promoted to voter once it has caught up
  * @param witness whether it keeps the log without the state
  */
 public record MemberInfo(String id, String address, long data, boolean rises, boolean witness) {
     /** Thousands of groups name the same few members, and a handshake looks at all groups. */
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
 
-    /** A node with a state. */
+    /** Describes a member that is not a witness. */
     public MemberInfo(String id, String address, long data, boolean rises) {
         this(id, address, data, rises, false);
     }
 
-    /** All that founders know of each other before they have talked. */
+    /** Describes a member of which only the id is known, such as an initial voter. */
     public static MemberInfo of(String id) {
         return new MemberInfo(id, "", 0, false);
     }
 
-    /** The profile of a member. */
+    /** Decodes the details of a configuration's member. */
     public static MemberInfo of(Membership.Member member) {
         return member.about().size() == 0 ? of("#" + Long.toHexString(member.key())) : decoded(member.about());
     }
@@ -53,7 +53,7 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
 
     private record Decoded(Payload about, MemberInfo info) {}
 
-    /** The members of a group as people call them, with what they are if that is not simply a voter. */
+    /** Returns the members' ids for messages, each with its role unless it is a plain voter. */
     public static List<String> names(Membership group) {
         return group.members().stream()
                 .map(member -> {
@@ -67,7 +67,7 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
                 .toList();
     }
 
-    /** What a member may do in its group, by its standing there and its profile. */
+    /** Returns a member's role as the API reports it. */
     public static io.muster.Member.Role roleOf(Membership.Member member) {
         return switch (member.standing()) {
             case VOTER -> of(member).witness ? io.muster.Member.Role.WITNESS : io.muster.Member.Role.VOTER;
@@ -120,7 +120,7 @@ public record MemberInfo(String id, String address, long data, boolean rises, bo
     /**
      * Reads what {@link #encode} has written, or a later version of it.
      *
-     * @throws MalformedValueException if it is none
+     * @throws MalformedValueException if the bytes are malformed
      */
     public static MemberInfo decode(byte[] bytes) {
         Unpacker in = new Unpacker(bytes);

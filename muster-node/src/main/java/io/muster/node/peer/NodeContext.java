@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the groups of a node access to its transport, peers, health and metrics. */
 public final class NodeContext implements NodePorts {
-    /** Which part of the last segment may be on its way at a time: else its reserve would be used up by that. */
+    /** Writes in flight may fill at most 1/UNDERWAY of the last segment, so that they cannot use up its reserve. */
     private static final int UNDERWAY = 16;
 
     private final MusterConfig config;

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Members use it to detect a node that returns without what it acknowledged: with a new directory or with an old
  * copy.
  *
- * @param data random number of the data directory
- * @param starts how often it was started, 0 if it keeps nothing
- * @param quarantined whether members have refused this node because its data are not what they were: it must not vote
- *     before it was taken in again
- * @param joins whether it came to a cluster that existed already, and so founds none
- * @param met the others by their keys
+ * @param data the random id of the data directory
+ * @param starts the number of starts with this directory; 0 without storage
+ * @param quarantined whether members have rejected this directory, so that the node must not vote until it is
+ *     readmitted
+ * @param joins whether the node joined an existing cluster, and so must not bootstrap one
+ * @param met the recorded peers, by node key
  * @param witness whether a witness has made this directory, so that there is no state in it
- * @param resident whether at a start all groups of the application knew these data: those that it has only since then
- *     begin with the same members
- * @param namedAt how new the configurations were by which it was taken in again last, 0 if it never was: after a
- *     restart its log may not tell that they were committed
- * @param lives numbers of the last processes that had this directory, that of the last start first
+ * @param resident whether all static groups recorded this directory at some start, so that the node is an initial
+ *     member of static groups added later
+ * @param namedAt the sum of the configuration indexes at the last readmission, or 0; stored because after a restart the
+ *     log may not show them as committed
+ * @param lives the ids of the latest incarnations, newest first
  */
 public record NodeMetadata(
         long data,
@@ -40,25 +40,17 @@ public record NodeMetadata(
     /** Most peers that are remembered: more than a cluster has members. */
     static final int MET_MAX = 240;
 
-    /** Most starts whose processes are remembered: so often may an old copy start alone and still be found out. */
+    /** The number of incarnations kept. An old copy is detected unless it has started more often in isolation. */
     static final int LIVES_MAX = 32;
 
-    /**
-     * A peer as it was met last.
-     *
-     * @param data number of its data directory
-     * @param starts how often that was started
-     * @param life number of its process
-     */
+    /** A peer's directory id, start count and incarnation at its last handshake. */
     public record Met(long data, long starts, long life) {
         /**
-         * Why data with the same number are older now than when they were met, or another copy of them; null if they
-         * are not. An old copy that has started alone may have come to the same number of starts again, but not by the
-         * same processes.
+         * Returns why a directory with the same id must be an old or duplicate copy, or null if it is consistent. An
+         * old copy can reach the same start count again, but not with the same incarnations.
          *
-         * @param now as they show themselves
-         * @param earlier processes of their earlier starts, the last one first
-         * @param metBy who had met them
+         * @param earlier the peer's earlier incarnations, newest first
+         * @param metBy the node that made this record, for the message
          */
         @Nullable
         String contradiction(Met now, List<Long> earlier, String metBy) {
@@ -72,7 +64,7 @@ public record NodeMetadata(
             if (now.starts <= starts) {
                 return met + ", and this is start " + now.starts;
             }
-            // older builds tell nothing of earlier starts
+            // Older releases do not report earlier incarnations.
             long back = now.starts - starts - 1;
             return back >= earlier.size() || earlier.get((int) back) == life
                     ? null
@@ -80,13 +72,12 @@ public record NodeMetadata(
         }
     }
 
-    /** Copies the collections. */
     public NodeMetadata {
         met = Collections.unmodifiableMap(new TreeMap<>(met));
         lives = List.copyOf(lives);
     }
 
-    /** Of a directory with a state, or without anything. */
+    /** Creates the metadata of a node that is not a witness and has no history. */
     public NodeMetadata(long data, long starts, boolean quarantined, boolean joins, Map<Long, Met> met) {
         this(data, starts, quarantined, joins, met, false, false, 0, List.of());
     }
@@ -95,14 +86,14 @@ public record NodeMetadata(
         return new NodeMetadata(data, 0, false, joins, Map.of());
     }
 
-    /** Another process has the directory now. */
+    /** Returns a copy that records another start. */
     public NodeMetadata started(long life) {
         List<Long> next =
                 Stream.concat(Stream.of(life), lives.stream()).limit(LIVES_MAX).toList();
         return new NodeMetadata(data, starts + 1, quarantined, joins, met, witness, resident, namedAt, next);
     }
 
-    /** Other data from now on, of the present process; nobody has met them. */
+    /** Returns a copy with a new directory id and only the current incarnation. */
     public NodeMetadata with(long newData) {
         return new NodeMetadata(
                 newData,
@@ -116,61 +107,58 @@ public record NodeMetadata(
                 lives.stream().limit(1).toList());
     }
 
-    /** Number of the present process, 0 if there is none. */
+    /** Returns the id of the current incarnation, or 0 if there is none. */
     public long life() {
         return lives.isEmpty() ? 0 : lives.getFirst();
     }
 
-    /** These data have gone back in time: they get another number, under which the others have yet to take them in. */
+    /** Returns a quarantined copy with a new id, for a directory that was rolled back. */
     public NodeMetadata renewed(long newData) {
         return with(newData).inQuarantine();
     }
 
     /**
-     * Whether a configuration means these data by the id of this node. Founders know nothing of each other's data yet,
-     * and a group that the application has only now begins with the members of the others; but whoever has come later
-     * is meant by neither, unless the others had taken it in before.
+     * Returns whether a configuration's entry for this node refers to this directory. A group's first entry may have no
+     * directory id. It then refers to an initial voter or, in a static group, to a {@link #resident} node.
      *
-     * @param group that the configuration is of
-     * @param named by which data the configuration knows the node, 0 if it does not say
+     * @param named the directory id in the configuration, or 0
      */
     public boolean isMeant(int group, long named) {
         return named == 0 ? !joins || (group >= 0 && resident) : named == data;
     }
 
-    /** Whether it came to a cluster, and may know no more of it yet than what was long ago. */
+    /** Returns whether the node is still joining, so that its log may hold only outdated configurations. */
     public boolean arrives() {
         return joins && !resident;
     }
 
-    /** All groups of the application know these data. */
+    /** Returns a copy marked as {@link #resident}. */
     public NodeMetadata settled() {
         return new NodeMetadata(data, starts, quarantined, joins, met, witness, true, namedAt, lives);
     }
 
     /**
-     * Whether these data are lost ones or an old copy, although they say that this node has the only vote and know of
-     * nobody who could object: somebody has come whom a newer configuration names.
+     * Returns whether the handshake of a peer with a newer configuration proves this directory to be replaced or
+     * outdated, although the directory lists this node as the only voter.
      *
-     * @param shown what it says
-     * @param young whether this node has just been started
+     * @param young whether this node has just started
      */
     boolean isDisproved(HandshakeInfo shown, boolean young) {
-        // other data could also be those of a cluster with the same names, which has a wrong address
+        // A different directory id alone could come from a misconfigured cluster with the same names.
         return quarantined || shown.yourData() == data || (young && starts == 1);
     }
 
-    /** The data are lost: it does not vote, and founds nothing, until the others have given it what they have. */
+    /** Returns a copy for a node that has lost its log. It neither votes nor bootstraps until it is readmitted. */
     public NodeMetadata afterDataLoss() {
         return new NodeMetadata(data, starts, true, true, met, false, false, 0, lives);
     }
 
-    /** Whoever has not the data that the others know does not belong to those who have founded the cluster either. */
+    /** Returns a quarantined copy, which no longer counts as an initial voter. */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(data, starts, true, true, met, witness, false, namedAt, lives);
     }
 
-    /** The others have taken it in again. */
+    /** Returns a copy whose quarantine has ended. */
     NodeMetadata readmitted(long configured) {
         return new NodeMetadata(data, starts, false, joins, met, witness, resident, configured, lives);
     }

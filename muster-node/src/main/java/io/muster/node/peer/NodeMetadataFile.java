@@ -52,17 +52,15 @@ public final class NodeMetadataFile {
         this.page = page;
     }
 
-    /** The diary of a node that keeps nothing. */
+    /** Creates the in-memory metadata of a node without storage. */
     public static NodeMetadataFile inMemory(NodeMetadata metadata) {
         return new NodeMetadataFile(null, metadata, 0);
     }
 
     /**
-     * Opens the diary of a data directory.
+     * Opens the file, or creates it from {@code fresh} if it is missing or unreadable.
      *
-     * @param device the directory
-     * @param fresh what stands in it if there is none that can be read
-     * @throws LogFailedException if the disk refuses
+     * @throws LogFailedException if an I/O operation fails
      */
     public static NodeMetadataFile open(LogDevice device, NodeMetadata fresh) {
         try {
@@ -73,7 +71,7 @@ public final class NodeMetadataFile {
             }
             if (device.exists(NEW)) {
                 device.delete(NEW);
-                // else a power loss could bring it back under the name that its successor gets
+                // Otherwise a power loss could bring the old content back under the final name.
                 device.forceDirectory("");
             }
             NodeMetadata first = found == null ? fresh : found.metadata;
@@ -90,18 +88,14 @@ public final class NodeMetadataFile {
         }
     }
 
-    /** Whether there is room for both slots; a full disk leaves the beginning of a file. */
+    /** Returns whether the file has both slots. A full disk can leave it truncated. */
     private static boolean isWhole(LogDevice device) {
         try (LogDevice.File file = device.open(NAME)) {
             return file.size() >= 2L * SLOT;
         }
     }
 
-    /**
-     * Reads what stands in a diary, without a claim to it.
-     *
-     * @return empty if there is none that can be read
-     */
+    /** Reads the metadata without changing the file. Returns empty if it is missing or unreadable. */
     public static Optional<NodeMetadata> peek(LogDevice device) {
         NodeMetadataFile found = device.exists(NAME) ? read(device) : null;
         return found == null ? Optional.empty() : Optional.of(found.metadata);
@@ -133,7 +127,7 @@ public final class NodeMetadataFile {
                     new NodeMetadata.Met(
                             bytes.getLong(entry + 8), bytes.getLong(entry + 16), bytes.getLong(entry + 24)));
         }
-        // zeros where an older build has written
+        // Older releases wrote zeros here.
         List<Long> lives = IntStream.range(0, NodeMetadata.LIVES_MAX)
                 .mapToObj(start -> bytes.getLong(at + LIVES + 8 * start))
                 .takeWhile(life -> life != 0)
@@ -173,20 +167,19 @@ public final class NodeMetadataFile {
         return slot.clear();
     }
 
-    /** What stands in it. */
     public NodeMetadata metadata() {
         return metadata;
     }
 
-    /** Whether it outlives the process. */
+    /** Returns whether the metadata is stored on disk. */
     boolean keeps() {
         return device != null;
     }
 
     /**
-     * Replaces what stands in it, durably.
+     * Replaces the metadata durably.
      *
-     * @throws LogFailedException if the disk refuses
+     * @throws LogFailedException if an I/O operation fails
      */
     public void write(NodeMetadata next) {
         if (device != null) {
@@ -203,8 +196,8 @@ public final class NodeMetadataFile {
     }
 
     /**
-     * The last run may have ended before its force, or by it: then this page, or the name of the file, stands in the
-     * page cache only. A force alone would not do, since Linux takes the pages of a failed one for clean.
+     * Rewrites and syncs the current slot, which may exist only in the page cache if the last run's fsync failed or
+     * never ran. An fsync alone is not enough, because Linux marks pages as clean after a failed one.
      */
     private void confirm(LogDevice directory) {
         try (LogDevice.File file = directory.open(NAME)) {

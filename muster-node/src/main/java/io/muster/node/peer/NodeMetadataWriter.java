@@ -21,11 +21,10 @@ public final class NodeMetadataWriter {
     private volatile Consumer<Throwable> onFailure = failure -> {};
     private volatile Page newest;
     private volatile long durable;
-    // these two under the monitor
+    // These two fields are guarded by this object's monitor.
     private boolean closed;
     private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
 
-    /** Takes over an open diary. */
     public NodeMetadataWriter(NodeMetadataFile file, NodeEnvironment environment) {
         this.file = file;
         this.environment = environment;
@@ -33,10 +32,10 @@ public final class NodeMetadataWriter {
     }
 
     /**
-     * Told before the first change.
+     * Sets the callbacks, before the first change.
      *
      * @param durably called on another thread after each write
-     * @param failed called on another thread if the disk refuses; nothing is written any more
+     * @param failed called on another thread if a write fails; no further write follows
      */
     public void begin(Runnable durably, Consumer<Throwable> failed) {
         whenDurable = durably;
@@ -51,7 +50,7 @@ public final class NodeMetadataWriter {
         return file.keeps();
     }
 
-    /** Changes the diary and returns the number of the page that says so. Loop only. */
+    /** Changes the metadata and returns its new version. Only the event loop calls this. */
     long change(NodeMetadata next) {
         Page page = new Page(newest.number + 1, next);
         newest = page;
@@ -63,12 +62,12 @@ public final class NodeMetadataWriter {
         return page.number;
     }
 
-    /** Number of the last page that is durable. */
+    /** Returns the latest durable version. */
     long durable() {
         return durable;
     }
 
-    /** Whether everything is. */
+    /** Returns whether the newest version is durable. */
     public boolean isDurable() {
         return durable == newest.number;
     }
@@ -80,9 +79,9 @@ public final class NodeMetadataWriter {
     }
 
     /**
-     * No write begins from now on: it could land in the diary of the next run. It is lost, as in a crash.
+     * Discards pending changes as a crash would, because a late write could overwrite the next run's metadata.
      *
-     * @return done when none is under way any more
+     * @return a future that completes when no write is in progress
      */
     public synchronized CompletableFuture<?> close() {
         closed = true;
@@ -105,7 +104,7 @@ public final class NodeMetadataWriter {
         try {
             file.write(page.metadata);
         } catch (RuntimeException e) {
-            // stays so: a disk that has refused once is asked no more
+            // The writing flag stays set, so that no write follows a failed one.
             onFailure.accept(e);
             return;
         } finally {

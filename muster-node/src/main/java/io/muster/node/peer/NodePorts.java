@@ -17,7 +17,6 @@ public interface NodePorts {
     /** Id of the cluster. */
     UUID cluster();
 
-    /** Configuration in force. */
     MusterConfig config();
 
     /** Sends on the bulk lane; false if there is no connection or too much is waiting. */
@@ -32,7 +31,7 @@ public interface NodePorts {
     /** Whether a peer was heard within two heartbeat intervals. */
     boolean responsive(long peer);
 
-    /** Id of a node, null if it is none of ours. */
+    /** Returns the id of a member, or null if the key is unknown. */
     @Nullable
     String nameOf(long key);
 
@@ -40,16 +39,15 @@ public interface NodePorts {
     @Nullable
     String addressOf(long key);
 
-    /** The newest configuration of a group is another one than before. */
+    /** Reports that a group's newest configuration has changed. */
     void membersChanged();
 
-    /** Whom this node has met. */
     PeerAdmission peerAdmission();
 
-    /** A voter has lost what it had acknowledged: lets go of it until it was taken in again. */
+    /** Disconnects a voter that has lost acknowledged entries, and rejects it until it is readmitted. */
     void distrust(long key);
 
-    /** Whether this node is about to stop and takes nothing new for others. */
+    /** Returns whether this node is stopping and refuses forwarded calls. */
     boolean stopping();
 
     /** Whether this node is stopping or about to; on any thread. */
@@ -63,10 +61,9 @@ public interface NodePorts {
     }
 
     /**
-     * Why no command may be appended here for want of room on the disk, null if it may.
+     * Returns the refusal of a command for lack of disk space, or null if it may be appended.
      *
-     * @param id of the command
-     * @param underway bytes that are on their way into the log; only asked for when the log can have no more room
+     * @param underway supplies the bytes in flight to the log; called only when no further segment can be allocated
      */
     @Nullable
     MusterException full(@Nullable CommandId id, LongSupplier underway);

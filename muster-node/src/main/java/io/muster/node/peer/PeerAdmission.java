@@ -62,7 +62,7 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Told before the first handshake.
+     * Sets the sources of the groups' statuses and the members' addresses, before the first handshake.
      *
      * @param replicas state of all groups
      * @param everywhere state of those that every member has at any time
@@ -101,7 +101,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 answers ? 0 : clockGuard.reported());
     }
 
-    /** By which data a peer is known, before all by the log: what this node has met itself may be long ago. */
+    /** Returns a peer's directory id, preferably from the log, because the local record may be outdated. */
     private long loggedData(long peer) {
         Membership.Member member = logs.member(peer);
         long logged = member == null ? 0 : MemberInfo.of(member).data();
@@ -121,7 +121,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return votes ? HandshakeInfo.Wish.VOTER : HandshakeInfo.Wish.LEARNER;
     }
 
-    /** Whether a group has yet to take this node in: each has a leader of its own, who must have been asked. */
+    /** Returns whether any group has yet to admit this node. The leader of each group must be asked separately. */
     public boolean joins() {
         HandshakeInfo.Wish wish = wish(metadata.now());
         return wish == HandshakeInfo.Wish.VOTER || wish == HandshakeInfo.Wish.LEARNER;
@@ -146,7 +146,7 @@ public final class PeerAdmission implements HandshakePolicy {
         }
         Refusal refusal = judge(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
-            // others who are refused may only have the name of the one that is known here
+            // Other rejected peers are not recorded, because they may merely share a member's id.
             peerRegistry.note(theirs.key(), theirs.passport());
         }
         if (refusal == null) {
@@ -190,22 +190,22 @@ public final class PeerAdmission implements HandshakePolicy {
         };
     }
 
-    /** Whether a configuration of a group means this node as it is now; see {@link NodeMetadata#isMeant}. */
+    /** Returns whether a configuration refers to this node's current directory; see {@link NodeMetadata#isMeant}. */
     public boolean isMeant(int group, long named) {
         return !metadata.keeps() || metadata.now().isMeant(group, named);
     }
 
-    /** Whether this node was one of those with whom a group begins that names it so. On any thread. */
+    /** Returns whether a group's first configuration refers to this node's directory. Any thread may call this. */
     public boolean founds(int group, long named) {
         return metadata.now().isMeant(group, named);
     }
 
-    /** Whether this node has lost data once, and was taken in again. */
+    /** Returns whether this node has ever been readmitted after losing its data. */
     public boolean wasQuarantined() {
         return metadata.now().namedAt() > 0;
     }
 
-    /** Whether nodes are known by their data here. */
+    /** Returns whether this node has storage, and so checks directory ids. */
     public boolean keeps() {
         return metadata.keeps();
     }
@@ -231,7 +231,7 @@ public final class PeerAdmission implements HandshakePolicy {
         unknown(theirs);
         HandshakeInfo shown = theirs.passport();
         boolean member = logs.member(theirs.key()) != null;
-        // who was removed may come anew, but not with what he has kept; members show what they have lost by connecting
+        // A removed node may rejoin only with an empty directory. A member's data loss is detected when it connects.
         boolean wants = shown.wish().joins() && !(member && shown.wish().anew());
         if (wants && shown.data() != 0) {
             NodeMetadata.Met known = metadata.now().met().get(theirs.key());
@@ -255,7 +255,7 @@ public final class PeerAdmission implements HandshakePolicy {
         }
     }
 
-    /** A node that has founded its cluster alone has nobody to ask, and would go on beside the others. */
+    /** Handles an unknown peer. It may reveal that this single voter has lost its data and formed a second cluster. */
     @Override
     public void unknown(Hello theirs) {
         boolean newer = theirs.passport().namedAt() > logs.configured(self) && logs.member(theirs.key()) == null;
@@ -270,7 +270,7 @@ public final class PeerAdmission implements HandshakePolicy {
         if (metadata.now().isDisproved(theirs.passport(), now - begunAt < JoinRequests.LASTS_NANOS)) {
             dismissed(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
-            // nothing tells it from a node of another cluster that has a wrong address; so both go on
+            // The peer could also be a misconfigured node of another cluster, so this is only a warning.
             warnedAt = now;
             LOG.log(
                     Level.WARNING,
@@ -285,7 +285,7 @@ public final class PeerAdmission implements HandshakePolicy {
         rejections.add(address, reason, text, environment.nanoTime());
     }
 
-    /** Who is refused by whom, to be put behind a reason; empty if nobody is. On any thread. */
+    /** Returns the recent handshake rejections as a suffix for a message, or an empty text. Thread-safe. */
     public String rejections() {
         return rejections.text(environment.nanoTime());
     }
@@ -305,12 +305,11 @@ public final class PeerAdmission implements HandshakePolicy {
         return identity;
     }
 
-    /** Who wants to become a member, or to be one again. */
+    /** Returns the pending requests for admission and readmission. */
     public JoinRequests claims() {
         return claims;
     }
 
-    /** What the others say of themselves. */
     public PeerRegistry peerRegistry() {
         return peerRegistry;
     }
@@ -320,7 +319,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return peerRegistry.completed(key, logged);
     }
 
-    /** A number that changes when a member has introduced itself, or is known by other data. */
+    /** Returns a number that grows whenever this node's identity or a peer's record changes. */
     public long news() {
         return identity.version() + peerRegistry.version();
     }

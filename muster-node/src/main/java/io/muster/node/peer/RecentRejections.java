@@ -27,7 +27,7 @@ public final class RecentRejections {
         last.put(address.endpoint(), new Rejection(reason.label() + " " + text, now));
     }
 
-    /** To be put behind a reason; empty if nobody is refused now. */
+    /** Returns the rejections as a suffix for a message; empty if there are none. */
     public String text(long now) {
         return last.entrySet().stream()
                 .filter(each -> now - each.getValue().at() <= LASTS_NANOS)

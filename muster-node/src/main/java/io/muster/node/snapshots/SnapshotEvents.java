@@ -10,20 +10,14 @@ import io.muster.wire.Call;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/**
- * Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers.
- *
- * @param events where replicas hear of snapshots
- * @param requests where the loop takes things to do
- * @param node sends on the loop
- */
+/** Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers. */
 public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<Request> requests, NodePorts node)
         implements SnapshotWorker.Outlets {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     @Override
     public void send(long peer, Call call) {
-        // no room means a loop under load: the other side asks again
+        // If the queue is full, the message is dropped and the request is repeated later.
         requests.offer(new Request.Run(() -> node.send(peer, call)));
     }
 

@@ -25,22 +25,21 @@ final class SnapshotFetch {
     private final SnapshotMark mark;
     private final long token;
     private long peer;
-    /** Null until it is known how much will come. */
+    /** Null until the snapshot's size is known. */
     private @Nullable SnapshotWriter writer;
-    /** Null before the first step, and while the writer looks through what an earlier try has left. */
+    /** Null before the first step, and while the writer scans a partial download. */
     private @Nullable SnapshotDownload download;
 
     private boolean gone;
-    /** How much was here when the present trial of the sender began. */
+    /** The bytes received and the time when the current measurement of the sender's speed began. */
     private long judged;
 
     private long judgedAt;
 
     /**
-     * Has not begun; the first step does.
+     * Creates a download, which starts with the first {@link #step}.
      *
-     * @param token number of this download, other than in any earlier life of this node
-     * @param peer whom to ask
+     * @param token identifies the download, uniquely across restarts
      */
     SnapshotFetch(SnapshotStore store, Pace pace, int group, SnapshotMark mark, long token, long peer) {
         this.store = store;
@@ -68,12 +67,12 @@ final class SnapshotFetch {
         return gone;
     }
 
-    /** How long nothing has come from it. */
+    /** Returns the nanoseconds since the sender last answered. */
     long silence(long nowNanos) {
         return download == null ? 0 : download.silence(nowNanos);
     }
 
-    /** Whether it gives so little that another one may do better. */
+    /** Returns whether the sender is so slow that another one should be tried. */
     boolean slow(long nowNanos) {
         if (download == null) {
             return false;
@@ -90,7 +89,7 @@ final class SnapshotFetch {
         return little;
     }
 
-    /** When there may be something to do although nothing has come. */
+    /** Returns when the next step is due if no chunk arrives. */
     long wakeAt(long nowNanos) {
         return download == null ? nowNanos : download.askAt();
     }
@@ -104,7 +103,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** A piece has come, perhaps one of this snapshot. */
+    /** Handles a chunk, and ignores it if it belongs to another download. */
     void received(long from, Call.SnapshotPiece piece, long nowNanos) {
         if (download == null || from != peer || piece.token() != token) {
             return;
@@ -115,7 +114,7 @@ final class SnapshotFetch {
         }
         SnapshotContent whole = new SnapshotContent(piece.total(), piece.checksum());
         if (!download.received(whole, piece.offset(), piece.payload(), nowNanos)) {
-            // the state after the same entry, but in other bytes: what is here is of no use for it
+            // This sender encodes the same state differently, so the download must start over.
             abort();
             download = new SnapshotDownload(pace, 0, null, nowNanos);
             judged = 0;
@@ -123,11 +122,9 @@ final class SnapshotFetch {
     }
 
     /**
-     * Does one thing.
+     * Performs one step of the download. Returns false if it must wait.
      *
-     * @param out sends questions
-     * @return false if it has to wait
-     * @throws java.io.UncheckedIOException if the disk of this node refuses
+     * @throws java.io.UncheckedIOException if a local I/O operation fails
      */
     boolean step(long nowNanos, SnapshotWorker.Outlets out) {
         SnapshotDownload going = download;
@@ -168,9 +165,8 @@ final class SnapshotFetch {
     }
 
     /**
-     * Makes a snapshot of it if all is there.
+     * Commits the snapshot if it is complete, and returns whether it was.
      *
-     * @return false if something is missing
      * @throws io.muster.snapshot.SnapshotDamagedException if it is not what was announced
      */
     boolean commit() {
@@ -181,7 +177,7 @@ final class SnapshotFetch {
         return true;
     }
 
-    /** Gives up, for now: a later download of the same snapshot goes on with what is here. */
+    /** Stops the download and keeps the partial file, so that a later download can resume. */
     void close() {
         if (writer != null) {
             writer.close();
@@ -189,7 +185,7 @@ final class SnapshotFetch {
         }
     }
 
-    /** Gives up for good. */
+    /** Stops the download and deletes the partial file. */
     void abort() {
         if (writer != null) {
             writer.abort();

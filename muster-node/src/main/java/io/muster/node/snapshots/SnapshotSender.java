@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("courier")
 final class SnapshotSender {
-    /** Each holds a chunk in memory. */
+    /** The maximum number of open snapshots. Each holds a chunk in memory. */
     private static final int OPEN_MAX = 8;
-    /** Who has not asked for so long has finished, or given up. */
+    /** A snapshot is closed after this time without a request. */
     private static final long KEEP_NANOS = 60_000_000_000L;
 
     private record Key(int group, EntryId last) {}
@@ -36,10 +36,10 @@ final class SnapshotSender {
     }
 
     private final SnapshotStore store;
-    /** The one that was not used for longest comes first. */
+    /** The open snapshots, least recently used first. */
     private final LinkedHashMap<Key, Lent> lent = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Who was given something last, and when. */
+    /** The peer that was served last, and when. */
     private long fed;
 
     private long fedAt;
@@ -49,9 +49,9 @@ final class SnapshotSender {
     }
 
     /**
-     * Says which snapshot it is that this node gives, to one node at a time: whoever comes second finds somebody else.
+     * Offers the newest snapshot to one peer at a time. A second peer is refused and tries another source.
      *
-     * @param quietNanos after which silence the one before counts as done
+     * @param quietNanos the idle time after which the previous peer counts as finished
      */
     Call newest(long peer, Call.SnapshotAsk ask, long nowNanos, long quietNanos) {
         SnapshotMark newest = store.marks(ask.group()).stream().findFirst().orElse(null);
@@ -69,10 +69,10 @@ final class SnapshotSender {
     }
 
     /**
-     * Reads a piece.
+     * Reads the requested chunk.
      *
      * @throws io.muster.snapshot.SnapshotDamagedException if the snapshot is damaged
-     * @throws java.io.UncheckedIOException if the disk refuses
+     * @throws java.io.UncheckedIOException if an I/O operation fails
      */
     Call.SnapshotPiece answer(long peer, Call.SnapshotAsk ask, long nowNanos) {
         Key key = new Key(ask.group(), ask.last());
@@ -117,7 +117,7 @@ final class SnapshotSender {
         return fresh;
     }
 
-    /** Lets go of what nobody has asked for lately. */
+    /** Closes the snapshots that have not been requested recently. */
     void tidy(long nowNanos) {
         while (!lent.isEmpty() && nowNanos - lent.firstEntry().getValue().usedAt >= KEEP_NANOS) {
             lent.pollFirstEntry().getValue().reader.close();

@@ -24,24 +24,24 @@ final class SnapshotSourceSelector {
 
     private final long patience;
     private final ArrayDeque<Long> left = new ArrayDeque<>();
-    /** Who kept this node waiting, and since when it is left alone. */
+    /** The followers that are skipped for being slow, and since when. */
     private final Map<Long, Long> resting = new HashMap<>();
 
     private boolean underway;
     private int group;
     private long least;
     private long token;
-    /** Who is to answer, or gives what was found; 0 if nobody. */
+    /** The follower that was asked or selected; 0 if there is none. */
     private long asked;
 
     private long askedAt;
     private @Nullable SnapshotMark found;
 
     /**
-     * Looks for nothing.
+     * Creates an idle selector.
      *
-     * @param patienceNanos time for one answer, which holds nothing yet: several members may be out of reach, and a
-     *     node without a snapshot takes no part meanwhile
+     * @param patienceNanos the timeout for one answer; short, because several followers may be unreachable and the
+     *     replica is unusable meanwhile
      */
     SnapshotSourceSelector(long patienceNanos) {
         this.patience = patienceNanos;
@@ -52,11 +52,9 @@ final class SnapshotSourceSelector {
     }
 
     /**
-     * Begins; nobody was asked yet.
+     * Begins a search among the followers, in the given order.
      *
-     * @param number of this search, other than that of any other and of any download
-     * @param offered what the leader has
-     * @param followers whom to ask, in this order
+     * @param number a token that no other search or download uses
      */
     void begin(int id, long number, SnapshotMark offered, List<Long> followers) {
         underway = true;
@@ -66,7 +64,7 @@ final class SnapshotSourceSelector {
         left.addAll(followers);
     }
 
-    /** The snapshot is here, or will not come for now. */
+    /** Ends the search, whether or not the snapshot was fetched. */
     void end() {
         underway = false;
         left.clear();
@@ -74,30 +72,30 @@ final class SnapshotSourceSelector {
         found = null;
     }
 
-    /** A group is no more: nothing is needed for it. */
+    /** Ends the search for a deleted group. */
     void forget(int id) {
         if (underway && group == id) {
             end();
         }
     }
 
-    /** What a follower gives; null if none does so far. */
+    /** Returns the snapshot that a follower offers, or null if none does yet. */
     @Nullable
     SnapshotMark found() {
         return found;
     }
 
-    /** Who gives it. */
+    /** Returns the key of the selected follower. */
     long giver() {
         return asked;
     }
 
-    /** When the one that was asked has had time enough; now if nobody was. */
+    /** Returns the deadline of the pending answer, or {@code now} if none is pending. */
     long answerBy(long now) {
         return asked == 0 ? now : askedAt + patience;
     }
 
-    /** Asks the next one; false if nobody is left. */
+    /** Asks the next follower. Returns false if none is left. */
     boolean next(long now, SnapshotWorker.Outlets out) {
         if (asked != 0) {
             avoid(asked, now);
@@ -115,18 +113,18 @@ final class SnapshotSourceSelector {
         return asked != 0;
     }
 
-    /** Leaves somebody alone for a while. */
+    /** Skips a peer for the next minute. */
     void avoid(long peer, long now) {
         resting.put(peer, now);
     }
 
-    /** Who was asked does not give it, or no more. */
+    /** Drops the current follower as a source. */
     void dismiss() {
         asked = 0;
         found = null;
     }
 
-    /** Somebody says which snapshot there is. */
+    /** Handles a follower's offer of a snapshot. */
     void received(long peer, Call.SnapshotHeld held) {
         if (isAnswer(peer, held.token())) {
             if (held.mark().last().index() >= least) {
@@ -137,7 +135,7 @@ final class SnapshotSourceSelector {
         }
     }
 
-    /** Somebody says that there is none. */
+    /** Handles a follower's reply that it has no snapshot. */
     void received(long peer, Call.SnapshotPiece piece) {
         if (isAnswer(peer, piece.token()) && !piece.found()) {
             dismiss();

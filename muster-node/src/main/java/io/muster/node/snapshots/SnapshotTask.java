@@ -19,7 +19,7 @@ import java.util.List;
 public abstract sealed class SnapshotTask extends Mailbox.Item {
     private SnapshotTask() {}
 
-    /** Another node wants a piece of a snapshot, or to know which one there is. */
+    /** A peer requests a chunk, or asks which snapshot is available. */
     public static final class Asked extends SnapshotTask {
         final long peer;
         final Call.SnapshotAsk ask;
@@ -35,7 +35,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         final long peer;
         final int group;
         final SnapshotMark mark;
-        /** Who may have one too. */
+        /** The followers that may also have a snapshot. */
         final List<Long> followers;
 
         Offered(long peer, int group, SnapshotMark mark, List<Long> followers) {
@@ -46,8 +46,8 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
 
         /**
-         * With all members that can be reached. They are taken from the offer, since the log of a node that needs a
-         * snapshot may not know them. It begins with the one behind itself, so that two of them ask others first.
+         * Lists the connected followers from the offer, because the local log may not know them. The list starts after
+         * this node's key, so that different nodes try different followers first.
          */
         public static Offered of(Effect.FetchSnapshot fetch, int group, NodePorts node) {
             List<Long> followers = Membership.decode(fetch.mark().members()).members().stream()
@@ -60,7 +60,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A follower says which snapshot he can give. */
+    /** A follower reports which snapshot it can send. */
     public static final class Held extends SnapshotTask {
         final long peer;
         final Call.SnapshotHeld held;
@@ -71,7 +71,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** The same on a witness, which needs the head alone. */
+    /** A snapshot offer on a witness, which stores only the header. */
     public static final class Head extends SnapshotTask {
         final int group;
         final SnapshotMark mark;
@@ -112,7 +112,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A group is no more. */
+    /** A group was deleted, or its local replica was dropped. */
     public static final class Forget extends SnapshotTask {
         final int group;
 
@@ -128,7 +128,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** The bulk lane to a peer is a new one: what was on its way over the old one is lost. */
+    /** The bulk lane to a peer has reconnected, so messages in flight are lost. */
     public static final class Connected extends SnapshotTask {
         final long peer;
 
@@ -137,7 +137,7 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         }
     }
 
-    /** A piece that was asked for, perhaps. */
+    /** A received chunk, which may belong to an earlier download. */
     public static final class Arrived extends Mailbox.Item {
         final long peer;
         final Call.SnapshotPiece piece;

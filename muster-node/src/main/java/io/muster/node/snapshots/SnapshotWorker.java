@@ -36,24 +36,24 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("courier")
 public final class SnapshotWorker implements Duty {
-    /** Where news goes. Called on the courier's thread. */
+    /** Receives the worker's output, on the snapshot thread. */
     interface Outlets {
         /** Sends something on the bulk lane; it may be lost. */
         void send(long peer, Call call);
 
-        /** A snapshot of this node's state is durable; so many entries before its end stay in the log. */
+        /** Reports a durable local snapshot. The log keeps the last {@code retain} entries that it covers. */
         void taken(int group, SnapshotMark mark, long retain);
 
         /** A snapshot of another node is durable here. */
         void fetched(int group, SnapshotMark mark);
 
-        /** The replica asks for one that has been here for a while: it has not heard of it. */
+        /** Reports that the snapshot which the replica requests is already stored. */
         void present(int group, SnapshotMark mark);
 
-        /** A snapshot did not come; it is tried again when it is offered again. */
+        /** Reports a failed download, which is retried at the next offer. */
         void failed(int group, SnapshotMark mark, String why);
 
-        /** A snapshot of this node is damaged, or the disk refuses to read it. Another one should be taken. */
+        /** Reports that a local snapshot is damaged or unreadable, so that another should be taken. */
         void unreadable(int group, RuntimeException why);
     }
 
@@ -62,7 +62,7 @@ public final class SnapshotWorker implements Duty {
     private record Offer(long peer, SnapshotMark mark, List<Long> followers) {}
 
     private static final int TASKS = 1 << 10;
-    /** Silence of the only node that offers, in times of patience, after which a fetch ends. */
+    /** A fetch fails when its only source has been silent for this many timeouts. */
     private static final int TRIES = 6;
 
     private static final long QUIET_NANOS = 60_000_000_000L;
@@ -83,23 +83,23 @@ public final class SnapshotWorker implements Duty {
     private long tokens;
 
     /**
-     * Has nothing to do yet.
+     * Creates an idle worker.
      *
-     * @param seed start of the numbers of downloads, other than in any earlier life of this node: a late piece for that
-     *     life must not meet a download of this one
+     * @param seed the first download token; it differs for each incarnation, so that a late chunk matches no new
+     *     download
      */
     public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
         this.store = store;
         this.source = new SnapshotSender(store);
         this.search = new SnapshotSourceSelector(pace.patienceNanos() / 10);
         this.pace = pace;
-        // room for what was asked for twice; more than that was never asked for
+        // Twice the window, because each chunk may have been requested twice.
         this.pieces = new Mailbox<>(SnapshotTask.Arrived.class, 2 * pace.window(), bell);
         this.tokens = seed;
         this.out = out;
     }
 
-    /** As fast as configured. */
+    /** Returns the default pace with the configured throttle. */
     public static Pace pace(long bytesPerSecond) {
         Pace usual = Pace.DEFAULT;
         return new Pace(usual.pieceBytes(), usual.window(), bytesPerSecond, usual.patienceNanos());
@@ -122,7 +122,7 @@ public final class SnapshotWorker implements Duty {
         return "muster-courier";
     }
 
-    /** Answers one question and moves the fetch on by one step: under load there is always more. */
+    /** Runs one task and one step of the fetch, so that neither starves the other. */
     @Override
     public int doWork(long nowNanos) {
         if (open.isEmpty()) {
@@ -168,7 +168,7 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** A replica that asks for what is here has not heard yet that it has come. */
+    /** Queues an offer, or tells the replica that the snapshot is already stored. */
     private void note(SnapshotTask.Offered offered) {
         List<SnapshotMark> here = store.marks(offered.group);
         if (!here.isEmpty()
@@ -209,7 +209,7 @@ public final class SnapshotWorker implements Duty {
             due.metrics.snapshotTaken(due.size);
             due.metrics.observer().snapshotTaken(group, mark.last().index(), due.size);
             due.tail = mark;
-            // the applier may begin the next one at once
+            // Read before end(), after which the applier may start the next snapshot.
             long retain = due.retain;
             due.end();
             out.taken(group, mark, retain);
@@ -219,19 +219,19 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** This node has got further by itself than by what it fetches, and the store lets go of what has come of that. */
+    /** Ends a fetch that a local snapshot has made obsolete. The store discards the partial download. */
     private void outdo(int group, SnapshotMark mark) {
         SnapshotFetch going = fetch;
         if (going != null
                 && going.group() == group
                 && going.mark().last().index() <= mark.last().index()) {
-            // the file goes with the next snapshot; from here on nobody writes to it
+            // The partial file is deleted with the next snapshot.
             end(going);
             going.close();
         }
     }
 
-    /** Puts away what a state has not filled, by a mistake of its own or since the disk was full. */
+    /** Discards an incomplete snapshot after a failure of the state machine or a full disk. */
     public static void giveUp(SnapshotWriter writer) {
         try {
             writer.close();
@@ -244,7 +244,7 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** The log keeps growing, which the disk may not bear for long; but nothing is lost. */
+    /** Records a failed snapshot. No data is lost, but the log keeps growing. */
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress due, Exception why) {
         due.failure = why;
         due.end();
@@ -265,19 +265,19 @@ public final class SnapshotWorker implements Duty {
             } else if (offers.isEmpty()) {
                 out.send(peer, source.newest(peer, ask, now, pace.patienceNanos()));
             } else {
-                // whoever is fed himself has enough to do
+                // A node that is fetching a snapshot does not offer its own.
                 out.send(peer, Call.SnapshotPiece.gone(ask));
             }
         } catch (SnapshotDamagedException e) {
             out.unreadable(ask.group(), e);
             out.send(peer, Call.SnapshotPiece.gone(ask));
         } catch (UncheckedIOException e) {
-            // the disk may do better when it is asked again: nobody has to throw away what he has
+            // The error may be transient. No reply is sent, so the peer keeps its partial download and asks again.
             out.unreadable(ask.group(), e);
         }
     }
 
-    /** Moves on by one step; false if there is nothing to do but to wait. */
+    /** Advances the fetch by one step. Returns false if it must wait. */
     private boolean fetch(long now) {
         SnapshotFetch going = fetch;
         if (going == null) {
@@ -309,9 +309,8 @@ public final class SnapshotWorker implements Duty {
     }
 
     /**
-     * A full disk gets room again. Any other refusal ends the node's part in the cluster, as for the log: after a
-     * failed force the next one may report what it has not brought to the disk, and then the log would begin behind a
-     * snapshot that is not there. That counts also for what went wrong while an unfinished file was put away.
+     * Rethrows any I/O failure, including suppressed ones, except a full disk. This halts the node: after a failed
+     * fsync a later one may falsely succeed, and the log would be compacted without a durable snapshot.
      */
     public static void demandFull(Throwable why) {
         if (why instanceof UncheckedIOException refused && !(refused instanceof NoSpaceException)) {
@@ -322,7 +321,7 @@ public final class SnapshotWorker implements Duty {
         }
     }
 
-    /** Finds out who gives what was offered first, and begins to fetch it; false while an answer is awaited. */
+    /** Selects a source for the oldest offer and starts the fetch. Returns false while it waits for an answer. */
     private boolean begin(long now) {
         Map.Entry<Integer, Offer> first = offers.firstEntry();
         if (first == null) {
@@ -343,7 +342,7 @@ public final class SnapshotWorker implements Duty {
         return true;
     }
 
-    /** A follower that gives nothing more, or too little, makes room for the next; what has come stays for that one. */
+    /** Switches away from a follower that is slow or has lost the snapshot, and keeps the partial download. */
     private void leaveIfIdle(SnapshotFetch going, long now) {
         if (going.gone()) {
             search.dismiss();
@@ -357,14 +356,14 @@ public final class SnapshotWorker implements Duty {
         fetch = null;
     }
 
-    /** The node that is asked does not have the snapshot, or does not answer. */
+    /** Handles a source that lacks the snapshot or does not answer. */
     private void lookElsewhere(SnapshotFetch going, long now) {
         Offer offer = Objects.requireNonNull(offers.get(going.group()));
         if (offer.peer != going.peer()) {
             going.askFrom(offer.peer, now);
         } else if (going.gone() && !offer.mark.equals(going.mark())) {
             going.abort();
-            fetch = null; // the next turn begins with what was offered last
+            fetch = null; // The next iteration starts with the latest offer.
         } else if (going.gone()) {
             going.abort();
             fail(going, "the node that offered it does not have it any more");
@@ -405,7 +404,7 @@ public final class SnapshotWorker implements Duty {
         bell.awake();
     }
 
-    /** Leaves what is here of a snapshot to the next start. */
+    /** Closes all files. A partial download is kept for the next start. */
     @Override
     public void close() {
         tasks.close(task -> {});

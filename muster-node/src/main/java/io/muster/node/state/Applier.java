@@ -37,12 +37,12 @@ public final class Applier implements Duty {
     public static final String NAME = "muster-apply";
 
     private static final int TASKS = 1 << 20;
-    /** What others write may make a snapshot due, and nobody says so. */
+    /** The longest idle wait. Writes of other appliers' groups can make a snapshot due without waking this thread. */
     private static final long WAIT_NANOS = 5_000_000_000L;
-    /** The courier does not say when it is done. */
+    /** The polling interval while waiting for the snapshot thread, which does not signal completion. */
     private static final long COURIER_NANOS = 1_000_000_000L;
 
-    /** The same while a caller waits for a snapshot. */
+    /** The polling interval while a caller waits for a snapshot. */
     private static final long REQUEST_NANOS = 2_000_000L;
 
     private final Mailbox<LoopEvent> loop;
@@ -62,16 +62,7 @@ public final class Applier implements Duty {
     private boolean snapshotWaits;
     private long now;
 
-    /**
-     * An applier with nothing to do.
-     *
-     * @param loop where to report
-     * @param classLoader context class loader that user code sees
-     * @param context the application server's context that user code sees
-     * @param store where snapshots are read from
-     * @param snapshots takes them
-     * @param applyProgress shared with it
-     */
+    /** Creates an applier that runs user code with the given class loader and container context. */
     public Applier(
             Mailbox<LoopEvent> loop,
             NodeMetrics metrics,
@@ -164,7 +155,7 @@ public final class Applier implements Duty {
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
     }
 
-    /** A later one may have taken its place on the disk while this task waited; that one does as well. */
+    /** Restores a snapshot, or a newer one that has replaced it while the task was queued. */
     private void restore(int group, GroupStateMachine state, SnapshotMark wanted) {
         SnapshotMark mark = wanted;
         Optional<SnapshotReader> found = store.read(group, mark.last());
@@ -187,7 +178,7 @@ public final class Applier implements Duty {
         }
     }
 
-    /** False if a snapshot had brought all of it. */
+    /** Applies entries. Returns false if a restored snapshot already covers all of them. */
     private boolean apply(ApplyTask.Entries task) {
         int covered = task.state.covered(task.entries);
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
@@ -234,7 +225,7 @@ public final class Applier implements Duty {
         return rest;
     }
 
-    /** What came of these nobody knows here; whoever waits asks again under the same id. */
+    /** Returns the calls whose entries a snapshot covers. Their results are unknown, so they retry with the same id. */
     private static List<AppliedCall> passed(ApplyTask.Entries task, int covered) {
         List<AppliedCall> all = new ArrayList<>();
         for (int i = 0; i < covered; i++) {

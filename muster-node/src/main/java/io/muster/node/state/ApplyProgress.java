@@ -21,12 +21,12 @@ public final class ApplyProgress {
         this.last = nanoTime.getAsLong();
     }
 
-    /** The time by its clock, on any thread. */
+    /** Returns the current monotonic time. Any thread may call this. */
     long now() {
         return nanoTime.getAsLong();
     }
 
-    /** Something is done; returns the time. */
+    /** Records progress and returns the current time. */
     long beat() {
         long now = nanoTime.getAsLong();
         last = now;
@@ -37,7 +37,7 @@ public final class ApplyProgress {
         return Math.max(0, nowNanos - last);
     }
 
-    /** A stream that beats with each piece that comes. */
+    /** Wraps a stream so that each read counts as progress. */
     InputStream with(InputStream in) {
         return new FilterInputStream(in) {
             @Override
@@ -57,7 +57,7 @@ public final class ApplyProgress {
         };
     }
 
-    /** A stream that beats with each piece that goes. */
+    /** Wraps a stream so that each write counts as progress. */
     OutputStream with(OutputStream out) {
         return new FilterOutputStream(out) {
             @Override

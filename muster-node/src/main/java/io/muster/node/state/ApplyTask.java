@@ -22,7 +22,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
     /** Committed entries, with the call that waits for each. */
     public static final class Entries extends ApplyTask {
         final List<Entry> entries;
-        /** One place for each entry, null where nobody on this node waits. */
+        /** The waiting call of each entry, or null where there is none. */
         final @Nullable Waiter[] waiters;
 
         public Entries(int group, GroupStateMachine state, List<Entry> entries, @Nullable Waiter[] waiters) {
@@ -61,7 +61,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A snapshot of this node's disk takes the place of the state. */
+    /** Replaces the state with a stored snapshot. */
     public static final class Restore extends ApplyTask {
         final SnapshotMark mark;
 
@@ -71,7 +71,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A message for the divergence checks; without a payload, the news that the peer has connected. */
+    /** A message for the divergence checks. A null payload means that the peer has connected. */
     public static final class FromPeer extends ApplyTask {
         final long peer;
         final @Nullable Payload payload;

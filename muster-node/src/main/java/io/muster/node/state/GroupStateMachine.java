@@ -51,11 +51,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final String group;
     private final CommandHandler handler;
     private final NoticeHub notices;
-    // The notices of the current turn; applier only.
+    // The notices of the current batch; applier only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
-    // another one after a snapshot was restored
+    // Replaced when a snapshot is restored.
     private ReplicatedState state;
-    // what a snapshot of the state would stand for; applier only
+    // The last applied entry and configuration, which identify a snapshot; applier only.
     private EntryId last = EntryId.ZERO;
     private Payload members = Payload.EMPTY;
     private long leapt;
@@ -64,7 +64,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private long readableFrom;
     private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
     private @Nullable DivergenceDetector detector;
-    // why the state is of no use any more: an apply or a restore that has failed has left it half done
+    // Why the state is unusable after a failed apply or restore; null otherwise.
     private @Nullable String spoilt;
     private volatile long applied;
     private volatile long term;
@@ -72,7 +72,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile int sessions;
     private volatile boolean awaited;
     private volatile boolean appliedBulk;
-    // of the state at one index, so that asking for the status again and again costs nothing
+    // Cached, so that repeated status requests at the same index are cheap.
     private volatile Digest digest;
 
     /** A fingerprint and the index that it belongs to. */
@@ -90,23 +90,23 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
-    /** A later snapshot than the replica had asked for is the state: what it hands over on the way there is in it. */
+    /** Records that a newer snapshot than requested was restored, so that tasks up to its index are skipped. */
     void leaps(SnapshotMark to) {
         leapt = to.last().index();
     }
 
-    /** Whether a snapshot that is asked for is in the state since it has leapt. Applier only. */
+    /** Returns whether a snapshot that was restored ahead of the replica covers an index. Applier only. */
     boolean covers(long index) {
         return index <= leapt;
     }
 
-    /** How many of these entries are in the state since it has leapt. Applier only. */
+    /** Returns how many of the entries a snapshot that was restored ahead of the replica covers. Applier only. */
     int covered(List<Entry> entries) {
         long first = entries.getFirst().index();
         return (int) Math.min(entries.size(), Math.max(0, leapt + 1 - first));
     }
 
-    /** Whose state it is; only what any thread may ask. */
+    /** Returns the handler. Other threads than the applier may call only its thread-safe methods. */
     @Override
     public CommandHandler handler() {
         return handler;
@@ -118,10 +118,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Applies committed entries, in order; what applying gave comes back in the same order. Readers get a chance in
-     * between, also while a long log is replayed. Applier only.
+     * Applies committed entries and returns their results in order. Releases the lock between batches, so that a long
+     * replay does not block readers. Applier only.
      *
-     * @param beat called for each
+     * @param beat called for each entry, to record progress
      */
     public Applied[] apply(List<Entry> entries, Runnable beat) {
         Applied[] results = new Applied[entries.size()];
@@ -177,7 +177,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         spans = starter;
     }
 
-    /** A turn is one batch for the handler, so its entries have one term. */
+    /** Returns the end of the next batch for the handler, whose entries must all have the same term. */
     private static int endOfTurn(List<Entry> entries, int from) {
         int limit = Math.min(entries.size(), from + TURN_ENTRIES);
         int to = from + 1;
@@ -229,7 +229,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return members;
     }
 
-    /** What a snapshot of the state as it is now stands for. Applier only, and only after an entry was applied. */
+    /** Returns the mark for a snapshot of the current state. Applier only, after at least one entry. */
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
     }
@@ -240,13 +240,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return state.unsavable();
     }
 
-    /** Takes hold of the state, to be written while entries are applied; null if it cannot be done. Applier only. */
+    /** Captures the state for writing in the background, or returns null if that is unsupported. Applier only. */
     @Nullable
     StateWriter freeze() {
         return GuardedWriter.capture(state::freeze, notices.environment());
     }
 
-    /** Writes the state. Applier only: nothing is applied meanwhile, and readers go on. */
+    /** Writes the state on the applier, which blocks commands but not reads. */
     @Override
     public void save(OutputStream out) throws IOException {
         LockedSection section = LockedSection.enter();
@@ -262,7 +262,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Replaces the state by a snapshot. Applier only.
      *
      * @throws ApplyHaltedException if this build cannot read it
-     * @throws SnapshotDamagedException if nobody could
+     * @throws SnapshotDamagedException if the snapshot is corrupt
      * @throws IllegalStateException if the snapshot holds the state after another entry
      */
     void restore(SnapshotMark mark, InputStream in) throws IOException {
@@ -331,13 +331,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         notices.reset(0);
     }
 
-    /** A newer build may have written it: then this one stops there, as at a command that it does not know. */
+    /** Loads a snapshot. One that only a newer release can read halts the node, as an unknown command does. */
     private ReplicatedState load(SnapshotMark mark, InputStream in) throws IOException {
         try {
             return ReplicatedState.load(group, handler, ApplyLimits.DEFAULT, in);
         } catch (UnreadableStateException e) {
             if (e.getCause() instanceof SnapshotDamagedException damaged) {
-                // no other build could read it either
+                // Corruption is not a version problem.
                 throw damaged;
             }
             String text = "this build cannot read the snapshot of group " + group + ": " + e.getMessage();
@@ -352,7 +352,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      *
      * @param nanos longest time to wait; only a command that does not end makes a reader wait for long
      * @throws ReadTimeoutException if a command was being applied all the time
-     * @throws ApplyHaltedException if the state is of no use any more
+     * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
         try {
@@ -394,8 +394,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /**
-     * Whether the loop has to hear at once of what is applied. It looks for news once more after it has said so, and
-     * the applier asks after it has left them: so one of the two notices.
+     * Returns whether the applier must wake the loop after a batch. No wake-up is lost: the loop checks its mailbox
+     * after setting this flag, and the applier reads the flag after posting its event.
      */
     boolean awaited() {
         return awaited;

@@ -37,14 +37,14 @@ public final class WitnessState extends GroupStateMachine {
         return true;
     }
 
-    /** Passes them by. Nobody waits for what comes of them: a witness takes no commands into the log. */
+    /** Only advances the index and the membership. There are no results, because a witness proposes no commands. */
     @Override
     public Applied[] apply(List<Entry> entries, Runnable beat) {
         for (Entry entry : entries) {
             members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
         }
         if (!entries.isEmpty()) {
-            // a later head may have overtaken all of them
+            // The list is empty if a newer snapshot covers all entries.
             reached(entries.getLast().id());
         }
         return NOTHING;

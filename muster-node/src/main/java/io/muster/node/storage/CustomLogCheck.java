@@ -21,18 +21,12 @@ final class CustomLogCheck {
     private final LogStore log;
     private final String name;
 
-    /**
-     * Reads nothing yet.
-     *
-     * @param log open
-     * @param storage who brings it
-     */
     CustomLogCheck(LogStore log, Storage storage) {
         this.log = log;
         this.name = storage.getClass().getName();
     }
 
-    /** Reads everything back; behind which entry the log of each group begins. */
+    /** Reads all entries, and returns for each group the index that precedes its first entry. */
     Map<Integer, Long> check(List<Finding> findings) {
         Map<Integer, Long> bases = new TreeMap<>();
         for (int group : log.groups()) {
@@ -48,7 +42,7 @@ final class CustomLogCheck {
                         e.file(),
                         e.offset(),
                         String.valueOf(e.getMessage())));
-                break; // it answers nothing any more
+                break; // A damaged log refuses all further reads.
             }
         }
         return bases;

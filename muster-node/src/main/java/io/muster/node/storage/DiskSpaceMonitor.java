@@ -19,7 +19,7 @@ public final class DiskSpaceMonitor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     /** A full disk stops the log, so it is the disk below the log that counts if there are several. */
     private static final String DIRECTORY = "log";
-    /** Percentage points above the mark where there is room again: else each file that comes and goes would warn. */
+    /** The warning clears this many percentage points above the watermark, so that it does not flap. */
     private static final int CLEAR = 1;
 
     private final LogDevice files;
@@ -36,7 +36,7 @@ public final class DiskSpaceMonitor {
         this.metrics = metrics;
     }
 
-    /** Looks at the disk. The status shows what is so now, the log only when that changes. One thread at a time. */
+    /** Checks the free space, updates the status, and logs changes. Must not be called concurrently. */
     void look() {
         long capacity;
         long free;
@@ -44,7 +44,7 @@ public final class DiskSpaceMonitor {
             capacity = files.capacity(DIRECTORY);
             free = files.room(DIRECTORY);
         } catch (UncheckedIOException e) {
-            // whoever needs the directory will fail with it, and say so
+            // The next write to the directory reports the failure.
             LOG.log(Level.DEBUG, "the free disk space is unknown", e);
             return;
         }
@@ -52,7 +52,7 @@ public final class DiskSpaceMonitor {
             metrics.diskFree(free == Long.MAX_VALUE ? -1 : free);
             return;
         }
-        // a disk that knows how large it is, and not how much is left, has nothing left
+        // A known capacity with unknown free space means that the disk is full.
         judge(free > capacity ? 0 : free, capacity);
     }
 

@@ -64,12 +64,7 @@ public final class ForcedRecovery {
     private final RandomGenerator random;
     private final NodeEnvironment environment;
 
-    /**
-     * Reads and changes nothing yet.
-     *
-     * @param device the files of a locked directory in which nothing is damaged
-     * @param known its identity
-     */
+    /** Prepares the recovery of a directory, which must be locked and undamaged. */
     public ForcedRecovery(LogDevice device, LogIdentity known, NodeEnvironment environment) {
         this.device = device;
         this.known = known;
@@ -77,12 +72,12 @@ public final class ForcedRecovery {
         this.environment = environment;
     }
 
-    /** What has to be said before anything is done. */
+    /** Returns the text with which the operator must confirm the recovery. */
     static String confirmation(LogIdentity known) {
         return known.owner().nodeId() + " goes on alone";
     }
 
-    /** What an operator reads in the status of the node from then on; null if its cluster was made as usual. */
+    /** Returns the status warning of a cluster that a forced recovery created, or null for any other cluster. */
     public static @Nullable String warning(@Nullable LogIdentity known) {
         Successor successor = known == null ? null : known.successor();
         return known == null || successor == null
@@ -94,7 +89,7 @@ public final class ForcedRecovery {
                         + " had lost its majority: writes that this node had not received are lost";
     }
 
-    /** The clusters that were given up with these data. */
+    /** Returns the clusters that forced recoveries of this directory have abandoned. */
     public static List<ClusterId> givenUp(@Nullable LogIdentity known) {
         Successor successor = known == null ? null : known.successor();
         return successor == null
@@ -106,12 +101,7 @@ public final class ForcedRecovery {
         return new ClusterId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
     }
 
-    /**
-     * Does it.
-     *
-     * @param storage may bring log and snapshots
-     * @param directory where they may lie
-     */
+    /** Performs the recovery. */
     public NewCluster goOn(Storage storage, Path directory) {
         LogOwner owner = known.owner();
         UUID cluster = new UUID(random.nextLong(), random.nextLong() | 1);
@@ -166,7 +156,7 @@ public final class ForcedRecovery {
         if (snapshot != null
                 && snapshot.last().index() > held.terms().base().index()
                 && !held.terms().holds(snapshot.last())) {
-            // it was fetched, and the log had not heard of it yet
+            // The snapshot was fetched, but the log was not compacted to it yet.
             last = snapshot.last();
             unit.add(new Write.CompactPrefix(group, 1, last));
         }

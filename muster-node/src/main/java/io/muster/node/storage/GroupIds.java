@@ -47,7 +47,7 @@ public final class GroupIds {
         return ids;
     }
 
-    /** Number of a group that runs as long as the node. */
+    /** Returns the id of a static group. */
     static int idOf(String name) {
         if (name.equals(MusterNode.DEFAULT_GROUP)) {
             return DEFAULT;

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All initial members write the same entry without communication.
  *
- * @param log open and read
- * @param snapshots of the same node
  * @param groups ids of the groups of the application
  * @param placed those of them that may live on some nodes only, and so say nothing about the members of the cluster
  */
@@ -37,10 +35,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         return groups.stream().filter(group -> !placed.contains(group));
     }
 
-    /**
-     * Whether every group that is here already names a node by these data, in a configuration that is committed for all
-     * that is durable here.
-     */
+    /** Returns whether every stored group records this directory id for the node in a committed configuration. */
     boolean name(long key, long data) {
         Set<Integer> known = log.groups();
         return common().anyMatch(known::contains)
@@ -51,7 +46,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
                 });
     }
 
-    /** By which data a node is known that has the only vote; empty if it has not, or is not known by any. */
+    /** Returns the recorded directory id of a node that is the only voter; otherwise empty. */
     Optional<Long> dataOfOnlyVoter(long key) {
         return common().map(group -> newest(restored(group)))
                 .filter(members -> members != null && members.electorate().isOnly(key))
@@ -62,12 +57,11 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Writes the first entry of the new groups, durably: that of the founders, or one with the members that the other
-     * groups have now. A node that knows of no members, or perhaps only of those of long ago, notes which groups it
-     * waits for: what they begin with is long decided elsewhere.
+     * Durably writes the first entry of each new group, with the current voters of the other groups or else the initial
+     * voters. A node that knows neither only registers the groups, and gets the entry from their leaders.
      *
-     * @param initialVoters of the cluster, null if this node is none
-     * @param arrives whether the members that it knows of may be those of long ago
+     * @param initialVoters null if this node is not an initial voter
+     * @param arrives whether the node is still joining, so that its configurations may be outdated
      */
     void write(@Nullable InitialVoters initialVoters, boolean arrives) {
         InitialVoters known = arrives ? null : present();
@@ -100,7 +94,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     private Restored restored(int group) {
-        // the log may have let go of the configuration with the entries before a snapshot
+        // After compaction only the snapshot may hold the configuration.
         List<SnapshotMark> marks = snapshots.marks(group);
         return log.restored(group).with(marks.isEmpty() ? null : marks.getFirst());
     }

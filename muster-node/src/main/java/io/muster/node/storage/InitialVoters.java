@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public record InitialVoters(Map<Long, String> ids) {
     private static final int VOTERS_MAX = 99;
 
-    /** Copies, in the order of the ids. */
+    /** Sorts the voters by id and checks their number. */
     public InitialVoters {
         TreeMap<String, Long> sorted = new TreeMap<>();
         ids.forEach((key, id) -> sorted.put(id, key));
@@ -76,7 +76,7 @@ public record InitialVoters(Map<Long, String> ids) {
         return new InitialVoters(ids);
     }
 
-    /** The founders as members, each of which votes. */
+    /** Returns the configuration that consists of these voters. */
     public Membership membership() {
         List<Membership.Member> members = new ArrayList<>();
         ids.forEach((key, id) -> members.add(new Membership.Member(
@@ -89,10 +89,7 @@ public record InitialVoters(Map<Long, String> ids) {
         return new Entry(1, 1, EntryKind.CONFIG, membership().encode());
     }
 
-    /**
-     * The id of a cluster with these founders. Every founder computes the same one; a cluster with other founders or
-     * another name gets another one.
-     */
+    /** Derives the cluster id from the name and the voters, so that all initial voters compute the same one. */
     public ClusterId clusterId(String clusterName) {
         MessageDigest sha;
         try {

@@ -72,7 +72,7 @@ public final class LogMaintenance implements Duty {
             LOG.log(Level.WARNING, what);
             health.damaged(what);
         }
-        // a log that has failed stops the node from here: the log thread may have nothing to write, and never meet it
+        // Other failures propagate and halt the node, because an idle log thread would never notice them.
         return 0;
     }
 

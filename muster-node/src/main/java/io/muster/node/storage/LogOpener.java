@@ -26,16 +26,7 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens the built-in or the custom log of a node, together with the identity of its data directory.
- *
- * @param config of the node
- * @param storage may bring a log
- * @param directory where the data lie
- * @param device the files in it
- * @param random for ids
- * @param clock for the time of creation
- */
+/** Opens the built-in or the custom log of a node, together with the identity of its data directory. */
 record LogOpener(
         MusterConfig config,
         Storage storage,
@@ -47,13 +38,10 @@ record LogOpener(
     private static final int BLOCK_BYTES = 512;
 
     /**
-     * Opens both.
+     * Opens the identity file and the log.
      *
-     * @param owner who wants to use them
-     * @param known whether the directory has an identity
-     * @param groups ids of the groups
-     * @param metadata what the node knows of its past
-     * @throws DeploymentRejectedException if they belong to somebody else, or not together
+     * @param known whether the directory already has an identity
+     * @throws DeploymentRejectedException if they belong to another node or do not match each other
      */
     LogStore open(LogOwner owner, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         LogStore brought = brought(owner);
@@ -80,7 +68,7 @@ record LogOpener(
         }
     }
 
-    /** A node that has run has written something, and if that is not here, an application has brought its log. */
+    /** Returns whether the node has run without writing a built-in log, which means that it used a custom one. */
     static boolean lacksLog(LogDevice device, LogIdentity identity, NodeMetadata metadata) {
         boolean wrote = !identity.cleanStop() || identity.cleanBatchSeq() > 0;
         return metadata.starts() > 0 && !metadata.quarantined() && !wrote && !SegmentedLog.existsIn(device);
@@ -94,7 +82,7 @@ record LogOpener(
         }
     }
 
-    /** A log of somebody else's making does not know the identity beside it, so what the two say is compared here. */
+    /** Checks that a custom log matches the directory, because such a log does not verify the identity file itself. */
     private void demandTogether(LogStore brought, boolean known, Collection<Integer> groups, NodeMetadata metadata) {
         boolean empty = true;
         for (int group : groups) {
@@ -128,7 +116,7 @@ record LogOpener(
         try {
             return IdentityFile.openOrCreate(device, owner, BLOCK_BYTES, random, clock);
         } catch (LogFailedException e) {
-            // what has a cause was refused by the disk, and no configuration would help
+            // An exception with a cause is an I/O failure, not a configuration error.
             throw known && e.getCause() == null ? NodeStorage.foreign(e) : e;
         }
     }
@@ -153,7 +141,7 @@ record LogOpener(
         return log;
     }
 
-    /** The state is not there yet: replaying comes next. */
+    /** Formats the message for an opened log. The time does not include the replay. */
     private static String opened(long bytes, long millis) {
         double mebibytes = bytes / (double) (1 << 20);
         return String.format(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class LogTask extends Mailbox.Item {
     private LogTask() {}
 
-    /** Writes of one turn of the loop, of any number of groups. */
+    /** The write batch of one loop iteration, for any number of groups. */
     public static final class Unit extends LogTask {
         final List<Write> writes;
 
@@ -21,24 +21,19 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** Groups that are about to begin. */
+    /** Writes the first entries of groups that are about to start. */
     public static final class Open extends LogTask {
         private final Supplier<List<Write>> first;
         final Runnable then;
         private @Nullable List<Write> writes;
 
-        /**
-         * Nothing was written yet.
-         *
-         * @param first says what they begin with, on the log thread
-         * @param then what is to be done once that is durable
-         */
+        /** Creates the task. {@code first} runs on the log thread, and {@code then} once its writes are durable. */
         public Open(Supplier<List<Write>> first, Runnable then) {
             this.first = first;
             this.then = then;
         }
 
-        /** What they begin with: the same each time, since a full disk may have let the log take a part of it. */
+        /** Returns the same writes on each retry, because the log may have taken some before the disk filled up. */
         List<Write> writes() {
             List<Write> known = writes;
             if (known == null) {
@@ -49,10 +44,10 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** A group that is no more. */
+    /** Removes a deleted group from the log. */
     public static final class Forget extends LogTask {
         final int group;
-        /** What is to be done once that is durable: a log that begins behind a snapshot must never miss it. */
+        /** Runs when the removal is durable. Only then may the group's snapshots be deleted. */
         final Runnable then;
 
         public Forget(int group, Runnable then) {
@@ -82,7 +77,7 @@ public abstract sealed class LogTask extends Mailbox.Item {
         }
     }
 
-    /** Entries that are no longer in memory. */
+    /** Reads entries that are no longer in memory. */
     public static final class Fetch extends LogTask {
         final int group;
         final long reader;

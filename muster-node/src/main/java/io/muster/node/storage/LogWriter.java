@@ -45,21 +45,20 @@ public final class LogWriter implements Duty {
     private final Mailbox<LogTask> tasks = new Mailbox<>(LogTask.class, TASKS, bell);
     private final ArrayDeque<LogTask> open = new ArrayDeque<>();
     private final List<Write> unit = new ArrayList<>();
-    // highest sequence of each group in the unit; more than one group is rare, so a sorted map is cheap
+    // The highest sequence of each group in the batch. Most batches have one group, so a sorted map is cheap.
     private final TreeMap<Integer, Long> sequences = new TreeMap<>();
     private long lastWrite;
     private boolean unproven;
-    // without any the unit waits, since the last try
+    // The log's free space, and when a batch that waits for space was last tried.
     private LogSpace room = LogSpace.AMPLE;
     private long triedAt;
     private long segments;
 
     /**
-     * Takes over a log.
+     * Takes ownership of a log.
      *
-     * @param loop where to report
-     * @param onSegment told when a segment was begun or is missing, so that the next one gets ready
-     * @param onRoom told when the log has more or less room than before
+     * @param onSegment called when the next segment should be prepared
+     * @param onRoom called when the log's free space changes
      */
     public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onRoom) {
         this(log, loop, onSegment, onRoom, Runnable::run);
@@ -100,7 +99,7 @@ public final class LogWriter implements Duty {
             return 0;
         }
         if (full() || !open.isEmpty()) {
-            // one unit a turn: under load there is always more, and a turn that never ends looks like a stuck thread
+            // One batch per iteration: under load an unbounded iteration would look like a stuck thread.
             next(nowNanos);
             return full() || (open.isEmpty() && tasks.isEmpty()) ? 0 : 1;
         }
@@ -115,18 +114,18 @@ public final class LogWriter implements Duty {
         unproven = false;
         try {
             log.mark();
-            // that may have begun a segment
+            // That write may have started a new segment.
             has(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
         } catch (LogFullException e) {
-            // the next unit proves it, when there is room
+            // The next batch will confirm the last one instead, once there is space.
             onSegment.run();
         }
     }
 
-    /** One unit, or one task that is none. */
+    /** Processes one write batch or one other task. */
     private void next(long nowNanos) {
         if (unit.isEmpty()) {
-            // no unit waits for room: else that one is the next
+            // A batch that waits for disk space would have to go first.
             LogTask first = open.peekFirst();
             if (first instanceof LogTask.Fetch fetch) {
                 open.removeFirst();
@@ -173,7 +172,7 @@ public final class LogWriter implements Duty {
         }
     }
 
-    /** Carries out the next task, and tells of it once that is durable. Without room it stays the next one. */
+    /** Runs a change outside a batch, and {@code then} once it is durable. On a full disk the task stays queued. */
     private void apart(Runnable change, Runnable then, long nowNanos) {
         if (written(change, nowNanos)) {
             open.removeFirst();
@@ -188,7 +187,7 @@ public final class LogWriter implements Duty {
         unproven = true;
     }
 
-    /** Gives something to the log; false if it has to wait for room. */
+    /** Runs a write. Returns false if it must wait for disk space. */
     private boolean written(Runnable change, long nowNanos) {
         try {
             change.run();
@@ -237,7 +236,7 @@ public final class LogWriter implements Duty {
         bell.park(tasks, unproven || full() ? QUIET_NANOS : WAIT_NANOS);
     }
 
-    /** A clean stop if all went well, so that the next start need not doubt the last batch. */
+    /** Closes the log, which records a clean stop so that the next start can trust the last batch. */
     @Override
     public void close() {
         try {

@@ -50,13 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first entry of every log is the initial configuration. From then on only the log decides who the members are.
  *
- * @param release lets go of snapshots and directory
- * @param files the data directory
- * @param log the open log
- * @param cluster id of the cluster
- * @param metadata what the node remembers of itself and of others
- * @param snapshots what covers the beginning of the log
- * @param identity whose data these are, null if nothing is kept
+ * @param release closes the snapshots and unlocks the directory
+ * @param identity null for a node without storage
  * @param checkFiles throws if another program has removed or replaced files of the node
  */
 public record NodeStorage(
@@ -69,7 +64,7 @@ public record NodeStorage(
         @Nullable LogIdentity identity,
         Runnable checkFiles) {
     private static final String SNAPSHOTS = "snap";
-    /** Says that the snapshots are not here. */
+    /** The marker file for snapshots that are kept in a custom storage. */
     private static final String ELSEWHERE = SNAPSHOTS + "/elsewhere";
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -90,7 +85,7 @@ public record NodeStorage(
         }
     }
 
-    /** What a start does first: a path that is wrong is no failure of the disk. */
+    /** Creates the data directory, and reports an unusable path as a configuration error. */
     private static LogDevice made(Path directory, NodeEnvironment environment) {
         try {
             return environment.device(directory);
@@ -105,12 +100,8 @@ public record NodeStorage(
     }
 
     /**
-     * Opens the data directory of a node, and founds its cluster if it is new.
+     * Opens the data directory of a node, and initializes it from {@code origin} if it is new.
      *
-     * @param origin where a new node belongs
-     * @param groups ids of the groups
-     * @param environment open the directory
-     * @param storage may bring another log, other snapshots or other files
      * @throws DeploymentRejectedException if the directory is locked or belongs to another node or cluster
      * @throws StorageException if the log cannot be read
      */
@@ -174,12 +165,7 @@ public record NodeStorage(
         }
     }
 
-    /**
-     * Where a node belongs that is new.
-     *
-     * @param initialVoters voters of the cluster that it founds, null if it joins one
-     * @param cluster id of the cluster
-     */
+    /** The cluster that a new node bootstraps or joins. The initial voters are null if it joins. */
     public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
         public static Origin founding(InitialVoters initialVoters, String clusterName) {
             return new Origin(initialVoters, initialVoters.clusterId(clusterName));
@@ -211,7 +197,9 @@ public record NodeStorage(
         return other ? started.with(random.nextLong() | 1) : started;
     }
 
-    /** Also the groups that begin later: damage is mended now, or by nobody. Those that are retired are about to go. */
+    /**
+     * Checks all stored groups except retired ones, even those that start later: repair is possible only at startup.
+     */
     private void demandWhole(Collection<Integer> groups, List<String> retired) {
         TreeSet<Integer> all = new TreeSet<>(groups);
         all.addAll(log.groups());
@@ -257,13 +245,13 @@ public record NodeStorage(
             Optional<SnapshotStore> brought = directory.choice.storage().snapshots(owner, directory.choice.directory());
             snapshots = compress(brought.orElseGet(() -> snapshotFiles(owner, device)), directory.choice.config());
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
-            // of all groups: one that the application has only now has no entries yet
+            // Considers all groups, because a newly added one has no entries.
             boolean empty = isEmpty(log);
             InitialEntries first = new InitialEntries(log, snapshots, groups, placed);
             NodeMetadata metadata = judged(directory.metadata.metadata(), empty, first, id);
             ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
             if (metadata.resident() && !directory.metadata.metadata().resident()) {
-                // durable before a group begins by it
+                // The flag must be durable before a group's first entry depends on it.
                 directory.metadata.write(metadata);
             }
             if (empty && !metadata.joins() && !inForce.equals(computed)) {
@@ -271,13 +259,14 @@ public record NodeStorage(
                         + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
             }
             boolean witness = directory.choice.config().membership().witness();
-            // a diary that is new beside a log was lost, or the first start broke off: it tells nothing of the state
+            // New metadata beside an existing log does not show the role: it was lost, or the first start was
+            // interrupted.
             if (!empty && metadata.starts() > 0) {
                 requireRole(metadata, witness);
             }
             first.write(metadata.joins() ? null : origin.initialVoters(), metadata.arrives());
             warnIfAlone(directory.choice.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
-            // without a log these are other data than those that anybody has met
+            // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.choice.random());
             directory.metadata.write(next.ofWitness(witness));
             Runnable release = closing(snapshots, directory.release);
@@ -307,18 +296,19 @@ public record NodeStorage(
                 .allMatch(group -> log.restored(group).terms().lastIndex() == 0);
     }
 
-    /** What a diary has to say beside this log. */
+    /** Reconciles the stored metadata with the log, either of which may have been lost. */
     private static NodeMetadata judged(NodeMetadata found, boolean empty, InitialEntries first, String id) {
         long self = NodeKey.of(id);
         boolean founded = !found.joins() && !found.met().isEmpty();
         if (empty && (founded || !first.snapshots().groups().isEmpty())) {
-            // what it had acknowledged and whom it had voted for is lost with the log
+            // The node's acknowledgements and votes were lost with the log.
             demandOthers(first.snapshots(), id, found);
             return found.afterDataLoss();
         }
         NodeMetadata metadata = found;
         if (!empty && found.starts() == 0) {
-            // it was lost: others would know these data by another number, and there may be none
+            // The metadata was lost. A single voter takes its directory id from the log, because no peer could readmit
+            // it.
             metadata = first.dataOfOnlyVoter(self)
                     .map(data -> NodeMetadata.fresh(data, false))
                     .orElse(found);
@@ -326,7 +316,7 @@ public record NodeStorage(
         return metadata.arrives() && first.name(self, metadata.data()) ? metadata.settled() : metadata;
     }
 
-    /** Only once they are known to belong to the log: a storage that was named by mistake leaves no trace. */
+    /** Marks the snapshots as custom. Called after validation, so that a misconfigured storage leaves no marker. */
     private static void noteElsewhere(LogDevice device) {
         if (!device.exists(ELSEWHERE)) {
             device.create(ELSEWHERE, 0).close();
@@ -334,12 +324,14 @@ public record NodeStorage(
         }
     }
 
-    /** Those that the application brings for this owner, or files. */
+    /** Opens the custom snapshot store if there is one, otherwise the built-in one. */
     static SnapshotStore snapshots(Storage storage, LogOwner owner, Path directory, LogDevice device) {
         return storage.snapshots(owner, directory).orElseGet(() -> snapshotFiles(owner, device));
     }
 
-    /** Without those that somebody has forgotten to bring a whole log would count as damaged, and be put aside. */
+    /**
+     * Opens the built-in store, unless a custom one was used. Without its snapshots an intact log would seem damaged.
+     */
     private static SnapshotStore snapshotFiles(LogOwner owner, LogDevice device) {
         if (device.exists(ELSEWHERE)) {
             throw new LogFailedException(
@@ -361,7 +353,7 @@ public record NodeStorage(
         return snapshots;
     }
 
-    /** Closes the snapshots, and does something else in any case. */
+    /** Returns an action that closes the snapshots and then runs {@code next}, even if closing fails. */
     private static Runnable closing(SnapshotStore snapshots, Runnable next) {
         return () -> {
             try {
@@ -373,14 +365,14 @@ public record NodeStorage(
         };
     }
 
-    /** A node that decides alone would go on from its last snapshot, and nobody could tell it what came after. */
+    /** Refuses to start a single voter that has lost its log, because no peer has the entries after its snapshot. */
     private static void demandOthers(SnapshotStore snapshots, String id, NodeMetadata metadata) {
         long self = NodeKey.of(id);
         for (int group : snapshots.groups()) {
             for (SnapshotMark mark : snapshots.marks(group)) {
                 Membership then = Membership.decode(mark.members());
                 Membership.Member member = then.member(self);
-                // a diary that is new was lost as well
+                // No recorded start means that the metadata was lost too.
                 boolean meant = metadata.starts() == 0
                         || (member != null
                                 && metadata.isMeant(group, MemberInfo.of(member).data()));
@@ -403,7 +395,7 @@ public record NodeStorage(
     }
 
     /**
-     * What log and snapshots hold of a group together.
+     * Returns a group's stored state from its log and its newest snapshot.
      *
      * @throws StorageException if the log begins behind a snapshot that is damaged or missing
      */
@@ -456,7 +448,7 @@ public record NodeStorage(
         return said;
     }
 
-    /** The directory is in use, or somebody else's. */
+    /** Returns the rejection of a directory that is locked or belongs to another node. */
     static DeploymentRejectedException foreign(LogFailedException e) {
         DeploymentRejectedException said = rejected("muster.data.dir: " + e.getMessage());
         said.initCause(e);
@@ -467,7 +459,7 @@ public record NodeStorage(
         return new DeploymentRejectedException(List.of("MUSTER-1508 " + text));
     }
 
-    /** Lets go of everything, if the node could not be started. */
+    /** Releases the storage after a failed start. */
     public void close() {
         log.close();
         release.run();

@@ -104,7 +104,8 @@ public final class OfflineDataDirectory implements DataDirectory {
     /**
      * Repairs the data.
      *
-     * @param others whether others have said that they have the same; else only the diary can tell
+     * @param others whether peers have confirmed that they hold the data; otherwise the node metadata must show that
+     *     peers exist
      */
     public Repair repair(boolean others) {
         return locked(() -> Optional.of(DirectoryLock.take(directory)), () -> repair(look(), others));
@@ -149,7 +150,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     private <T> T locked(Supplier<Optional<DirectoryLock>> taking, Supplier<T> action) {
         if (!Files.isDirectory(directory)) {
-            // making one would hide a typing error and call it healthy
+            // Creating the directory would report a mistyped path as healthy.
             throw new DeploymentRejectedException(List.of("MUSTER-1508 there is no directory " + directory));
         }
         LogDevice device = untouched();
@@ -197,7 +198,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         return new Finding(meaning, found.file(), found.offset(), found.what());
     }
 
-    /** The log that the application brings, open; null if there are segments, or nobody whose log it could be. */
+    /** Opens the custom log. Returns null if the log is built in or the directory has no identity. */
     private @Nullable LogStore brought(LogDevice device) {
         LogIdentity known = IdentityFile.peek(device).orElse(null);
         LogStore log =
@@ -210,14 +211,14 @@ public final class OfflineDataDirectory implements DataDirectory {
         return log;
     }
 
-    /** Without an identity nobody can be asked to bring some. */
+    /** Opens the snapshot store. A custom store needs the directory's identity. */
     private SnapshotStore snapshots(LogDevice device, UUID cluster) {
         return IdentityFile.peek(device)
                 .map(known -> NodeStorage.snapshots(storage, known.owner(), directory, device))
                 .orElseGet(() -> SnapshotStore.open(device, cluster, SnapshotStore.CHUNK_BYTES_MAX));
     }
 
-    /** Guarded twice: a storage may keep files on a device of its own, which writes. */
+    /** Returns a read-only device. It is wrapped twice, because a custom storage may substitute a writable device. */
     private LogDevice untouched() {
         return new ReadOnlyDevice(storage.files(new ReadOnlyDevice(directory)));
     }
@@ -313,9 +314,9 @@ public final class OfflineDataDirectory implements DataDirectory {
         }
     }
 
-    /** Leaves a directory without data, whose node knows that it had some. */
+    /** Quarantines the node and moves its data to a {@code damaged-N} directory, which it returns. */
     private Path beginAnew(LogDevice device, boolean others) throws IOException {
-        // a start that has failed may have begun a damaged one anew
+        // Ignores blank metadata, with which a failed start may have replaced a damaged file.
         NodeMetadata known = NodeMetadataFile.peek(device)
                 .filter(found -> found.starts() > 0 || found.quarantined())
                 .orElse(null);
@@ -347,7 +348,7 @@ public final class OfflineDataDirectory implements DataDirectory {
                 copy.force();
             }
             move(List.of(LOG, SNAPSHOTS), aside, device);
-            // it names the cluster, so that the node finds it again whatever is configured
+            // The identity keeps the cluster id, so that the node rejoins that cluster whatever is configured.
             IdentityFile.renew(device, identity.get(), environment.random(), environment.clock());
         } else {
             move(List.of(LOG, SNAPSHOTS, IdentityFile.NAME), aside, device);
@@ -355,7 +356,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         return aside;
     }
 
-    /** Whether something is left of a repair that has come to its end. */
+    /** Returns whether the files of an earlier, completed repair still exist. */
     public boolean repairedBefore() {
         boolean begun = NodeMetadataFile.peek(new ReadOnlyDevice(directory))
                 .map(NodeMetadata::quarantined)

@@ -22,10 +22,10 @@ public final class OrphanedGroups {
     private final Set<Integer> ids;
 
     /**
-     * Looks for them, before anybody writes.
+     * Finds the orphaned groups. Must run before the log thread starts.
      *
      * @param running ids of the groups that the application has
-     * @param creates whether it may have others, which the {@code GroupCatalog} knows
+     * @param creates whether groups can be created at run time; those are left to the catalog
      */
     public OrphanedGroups(NodeStorage storage, Collection<Integer> running, boolean creates) {
         this.storage = storage;
@@ -36,11 +36,9 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Deletes those that are gone for good, and warns of the others.
+     * Deletes the groups in {@code muster.groups.retired}, and warns about the other orphans.
      *
-     * @param retired their names, as in {@code muster.groups.retired}
-     * @param running names of the groups that the application has
-     * @throws io.muster.DeploymentRejectedException if it has one of them
+     * @throws io.muster.DeploymentRejectedException if the application still has a retired group
      */
     public void settle(List<String> retired, Collection<String> running) {
         for (String name : retired) {
@@ -49,7 +47,7 @@ public final class OrphanedGroups {
                         + "'. Remove the name from this key, or remove the group's beans");
             }
         }
-        // only now: whoever goes back to the release before a rejected one finds all its data
+        // Deletes only after validation, so that a rollback of a rejected deployment finds all data.
         for (String name : retired) {
             for (int each : List.copyOf(ids)) {
                 if (goesWith(name, each)) {
@@ -67,7 +65,7 @@ public final class OrphanedGroups {
         }
     }
 
-    /** Whether a group goes when a name is retired: those that were created at run time go with their catalogue. */
+    /** Returns whether retiring a name deletes a group. Retiring the catalog deletes all groups created at run time. */
     static boolean goesWith(String retired, int id) {
         return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(GroupIds.CATALOG_NAME));
     }

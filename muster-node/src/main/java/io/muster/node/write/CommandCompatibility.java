@@ -79,7 +79,7 @@ public final class CommandCompatibility {
                 id);
     }
 
-    /** Whether it was this that a leader has said: it may stay so for long, and nobody else may wait for that. */
+    /** Returns whether a refusal comes from this check. It may last long, so the call must not block later ones. */
     static boolean says(MusterException refusal) {
         return refusal instanceof NotReadyException && refusal.getMessage().contains(WHY);
     }

@@ -34,7 +34,7 @@ public final class ForwardedWriteReplies {
         this.versions = versions;
     }
 
-    /** A write is committed and applied. */
+    /** Replies with the result of an applied write. */
     public void applied(RemoteCall call, Applied result) {
         switch (result.kind()) {
             case RESULT, DUPLICATE, SESSION_OPENED ->
@@ -50,7 +50,7 @@ public final class ForwardedWriteReplies {
 
     private void reply(RemoteCall to, int outcome, long index, Payload payload) {
         boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.ROOM;
-        // a reply that is dropped is a lost reply: the caller tries again under the same id; but this one never fits
+        // The caller retries after a dropped reply. An oversized result would never arrive, so it is reported instead.
         node.send(
                 to.peer(),
                 fits
@@ -63,10 +63,8 @@ public final class ForwardedWriteReplies {
     }
 
     /**
-     * Refuses what this node takes from no other one: anything when it stops, commands when its disk is full
-     * or a member would stop at them.
-     *
-     * @return whether it did
+     * Refuses a forwarded write if this node is stopping, or a command if the disk is full or a member cannot apply it.
+     * Returns whether it refused.
      */
     public boolean declined(RemoteCall call, Call.Propose propose, long now) {
         if (node.stopping()) {
@@ -84,19 +82,19 @@ public final class ForwardedWriteReplies {
         return refusal != null;
     }
 
-    /** A write was refused and has left nothing behind. */
+    /** Replies that a write was refused and had no effect. */
     public void refuse(RemoteCall call, Refusal refusal) {
         MusterException said = RefusalMapper.of(
                 refusal, null, node::nameOf, node.config().timing().electionTimeout());
         reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(said)));
     }
 
-    /** What came is no write at all. */
+    /** Replies that a write is malformed. */
     public void reject(RemoteCall call, String why) {
         reply(call, Call.Reply.REFUSED, 0, text(CommandRejectedException.CODE + " " + why));
     }
 
-    /** Nobody knows what becomes of a write. */
+    /** Replies that the outcome of a write is unknown. */
     public void lost(RemoteCall call) {
         reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
     }

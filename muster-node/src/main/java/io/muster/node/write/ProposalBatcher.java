@@ -48,23 +48,18 @@ public final class ProposalBatcher {
 
     private long syncingSince;
     private volatile boolean collects;
-    // in the order of their tokens, which is the order in which the replica answers
+    // Proposals in token order, which is the order in which the replica answers.
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
-    // in the order of their indexes
+    // Appended proposals in index order.
     private final ArrayDeque<Accepted> accepted = new ArrayDeque<>();
 
-    /**
-     * Nothing proposed yet.
-     *
-     * @param clock time that is stamped into entries
-     * @param replica takes the batches
-     */
+    /** Creates a batcher that stamps entries with the time of the given clock. */
     public ProposalBatcher(InstantSource clock, Consumer<Input> replica) {
         this.clock = clock;
         this.replica = replica;
     }
 
-    /** Adds to the batch. The envelope is given away, and gets the leader's time. */
+    /** Adds a proposal to the batch. Takes ownership of the envelope, and stamps it with the leader's time. */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
 
         batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, clock.millis())));
@@ -75,7 +70,7 @@ public final class ProposalBatcher {
         }
     }
 
-    /** Adds what another node has sent; says what is wrong with it, null if nothing is. */
+    /** Adds a forwarded proposal. Returns why it is malformed, or null if it was added. */
     public @Nullable String propose(RemoteCall call, Call.Propose sent) {
         byte[] envelope = sent.payload().toArray();
         EntryKind kind;
@@ -145,7 +140,7 @@ public final class ProposalBatcher {
         accepted.addLast(new Accepted(effect.id(), asked.removeFirst()));
     }
 
-    /** The one whose proposal was refused. */
+    /** Removes and returns the call whose proposal the replica has refused. */
     public Waiter refused() {
         return asked.removeFirst();
     }
@@ -171,7 +166,7 @@ public final class ProposalBatcher {
         return waiters;
     }
 
-    /** This node leads no more: what is not applied yet may be overwritten, and it is not told when. */
+    /** Reports all unapplied proposals as lost, because the next leader may overwrite them without notice. */
     public void leadershipEnded(Consumer<Waiter> lost) {
         while (!accepted.isEmpty()) {
             lost.accept(accepted.removeFirst().waiter);

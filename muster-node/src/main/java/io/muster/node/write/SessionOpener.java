@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 @ConfinedTo("loop")
 public final class SessionOpener {
     private static final long HOLD_NANOS = Duration.ofSeconds(60).toNanos();
-    /** No session has more open numbers. */
+    /** A session cannot have more unresolved sequence numbers than this. */
     private static final int HELD_MAX = NodeSession.WINDOW;
 
     private static final long FOR_EVER = Long.MAX_VALUE / 4;
@@ -37,11 +37,11 @@ public final class SessionOpener {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     /**
-     * No session is open.
+     * Creates the opener of one group.
      *
      * @param timeout idle time after which the replicas may forget a session
-     * @param committed highest index that this node knows to be committed: tells the replicas a new session from one
-     *     that has gone
+     * @param committed supplies the highest known commit index, by which replicas distinguish a new session from an
+     *     expired one
      */
     public SessionOpener(
             int group, NodeSessions sessions, Duration timeout, LongSupplier committed, NodeEnvironment environment) {
@@ -65,7 +65,7 @@ public final class SessionOpener {
             session.state = NodeSession.State.OPENING;
             calls.start(opening(session, now), now);
         }
-        // of a session that is gone the replicas say what there is to say
+        // A call of an expired session is sent too, so that the replicas decide its outcome.
         return session.state == NodeSession.State.OPEN || session.state == NodeSession.State.GONE;
     }
 
@@ -84,7 +84,7 @@ public final class SessionOpener {
         }
     }
 
-    /** The replicas do not know the session of a call, and never will. */
+    /** Marks the session of a call as expired. */
     void gone(WriteCall call) {
         NodeSession session = call.session;
         if (session != null) {
@@ -102,7 +102,7 @@ public final class SessionOpener {
         return drawn.session();
     }
 
-    /** A call has failed: its id stays open while a repetition may come. */
+    /** Keeps the id of a failed call reserved while its caller may retry. */
     void failed(WriteCall call, MusterException failure, long now) {
         NodeSession session = call.session;
         if (session == null || call.kind != EntryKind.COMMAND) {

@@ -61,18 +61,17 @@ public final class WriteRouter {
     private final List<WriteCall> outstanding = new ArrayList<>();
     private final TreeMap<Long, WriteCall> waiting = new TreeMap<>();
     private final Map<Long, WriteCall> remote = new HashMap<>();
-    // the call that opens the session and whose answer another node owes since some time
+    // The forwarded call that opens the session, and when it was sent.
     private @Nullable WriteCall opening;
     private long openingSentAt;
-    // what the disk of a leader has said last, and the order of the last call that had come by then
+    // The last storage failure that a leader reported, and the order of the newest call at that time.
     private @Nullable StorageException diskSaid;
     private long diskSaidTo;
 
     /**
-     * Nobody has called yet.
+     * Creates the router of one group.
      *
-     * @param seed start of the tokens, other than in any earlier life of this node: a late answer to a call of that
-     *     life must not meet a call of this one
+     * @param seed the first token; it differs for each incarnation, so that a late reply matches no new call
      */
     public WriteRouter(
             int group,
@@ -92,7 +91,7 @@ public final class WriteRouter {
         this.election = node.config().timing().electionTimeout();
     }
 
-    /** A new call. */
+    /** Dispatches a new call, or queues it behind the calls that wait. */
     public void arrive(WriteCall call, long now) {
         call.order = ++orders;
         outstanding.add(call);
@@ -104,7 +103,7 @@ public final class WriteRouter {
         }
     }
 
-    /** A call of the node's own, which others wait for: it goes before all of them. */
+    /** Dispatches a call that opens a session, ahead of all waiting calls. */
     void start(WriteCall call, long now) {
         call.order = --openings;
         outstanding.add(call);
@@ -141,7 +140,7 @@ public final class WriteRouter {
             proposals.propose(call, call.kind, call.attempted ? call.envelope.clone() : call.envelope);
             call.attempted = true;
         } else {
-            // until there is room, or another leader
+            // Retried until there is disk space or another leader.
             refused(call, full, now);
         }
     }
@@ -179,7 +178,7 @@ public final class WriteRouter {
         waiting.put(call.order, call);
     }
 
-    /** Another leader, or none; what the old one has may be appended or not. */
+    /** Records a change of leader. The outcome of attempts sent to the old one is unknown. */
     public void leaderIs(long key, boolean self, long now) {
         leader = key;
         leading = self;
@@ -193,14 +192,14 @@ public final class WriteRouter {
         wake(now);
     }
 
-    /** Calls to a peer are possible from now on. */
+    /** Retries the waiting calls if the bulk lane to the leader has connected. */
     public void callsConnected(long peer, long now) {
         if (peer == leader) {
             wake(now);
         }
     }
 
-    /** The answers of a peer will not come. */
+    /** Marks the attempts that were forwarded to a disconnected peer as lost. */
     public void callsDisconnected(long peer, long now) {
         for (Iterator<WriteCall> all = remote.values().iterator(); all.hasNext(); ) {
             WriteCall call = all.next();
@@ -211,7 +210,7 @@ public final class WriteRouter {
         }
     }
 
-    /** Nothing will be heard of this attempt; it may be in a log. */
+    /** Schedules a retry of an attempt whose outcome is unknown. */
     public void lost(WriteCall call, long now) {
         call.underway = false;
         call.ambiguous = true;
@@ -246,12 +245,14 @@ public final class WriteRouter {
         }
     }
 
-    /** Whether the caller rather hears at once that the leader is full; not if an earlier attempt may yet count. */
+    /**
+     * Returns whether to fail at once when the leader is overloaded. Never true if an earlier attempt may still commit.
+     */
     private boolean hastes(WriteCall call) {
         return !node.config().limits().waits() && call.kind == EntryKind.COMMAND && !call.ambiguous;
     }
 
-    /** An attempt of this node was applied; what came of it is not a plain result. */
+    /** Handles an applied attempt that the applier could not answer itself. */
     public void applied(WriteCall call, Applied result, long now) {
         call.underway = false;
         switch (result.kind()) {
@@ -277,7 +278,7 @@ public final class WriteRouter {
             return;
         }
         if (call.kind == EntryKind.SESSION) {
-            // its commands will draw ids of another session
+            // The commands that wait for this session will get ids of a new one.
             fail(call, expired(call), now);
             wake(now);
         } else if (call.ownId && !call.ambiguous) {
@@ -344,7 +345,7 @@ public final class WriteRouter {
         return new String(reply.payload().toArray(), StandardCharsets.UTF_8);
     }
 
-    /** Looks through what waits and through all deadlines. */
+    /** Expires overdue calls and retries waiting ones. */
     public void tick(long now) {
         MusterException ahead = waiting.isEmpty() ? null : waiting.firstEntry().getValue().refusal;
         int kept = 0;
@@ -375,28 +376,28 @@ public final class WriteRouter {
         }
     }
 
-    /** Finds what has kept a call until its deadline, which need not be what it has met last. */
+    /** Chooses the refusal that best explains an expired call, which need not be its last one. */
     private void explain(WriteCall call, @Nullable MusterException ahead) {
         if (call.refusal == null && ahead != null) {
-            // what keeps the first one waiting keeps all behind it
+            // The refusal of the first waiting call also blocks those behind it.
             call.refusal = RefusalMapper.again(ahead, "an earlier call waits: ", call.id, election);
         }
         boolean leaderless = call.refusal == null
                 || call.refusal instanceof NoQuorumException
                 || call.refusal instanceof NotLeaderException;
         if (leaderless && diskSaid != null && call.order <= diskSaidTo) {
-            // full disks pass the leadership round, which explains nothing to whoever gives up meanwhile
+            // Full disks make the leadership rotate, so the missing leader is only a symptom.
             call.refusal = RefusalMapper.again(
                     diskSaid, "no leader was reached in the end, and before that: ", call.id, election);
         } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
-            // logs without room for a vote elect nobody who could say so
+            // Nodes that cannot store a vote elect no leader that could report the full disk.
             call.refusal = RefusalMapper.again(own, "no leader was reached, and on this node: ", call.id, election);
         }
     }
 
     /**
-     * An answer may be lost although the connection stands. A call of a caller has its deadline for that; the one that
-     * opens a session has none, and all others wait for it.
+     * Resends the call that opens the session, because a reply can be lost on a live connection. That call has no
+     * deadline, and all others wait for it.
      */
     private void askAgain(long now) {
         WriteCall call = opening;
@@ -409,7 +410,7 @@ public final class WriteRouter {
         }
     }
 
-    /** Whether anybody waits, and time matters. */
+    /** Returns whether any call is pending, so that the group needs ticks. */
     public boolean waits() {
         return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
     }
@@ -422,7 +423,7 @@ public final class WriteRouter {
         }
     }
 
-    /** The end of a turn: tries again what something of this turn has set free. */
+    /** Retries the calls that this loop iteration has unblocked. */
     public void turn(long now) {
         if (woken) {
             woken = false;
@@ -430,7 +431,7 @@ public final class WriteRouter {
         }
     }
 
-    /** Tries again what is due, in the order in which it came; nobody overtakes one who waits (parity K9). */
+    /** Retries due calls in arrival order. No call overtakes an earlier one that waits. */
     private void retry(long now) {
         while (!waiting.isEmpty()) {
             WriteCall first = waiting.firstEntry().getValue();
@@ -450,7 +451,7 @@ public final class WriteRouter {
         fail(call, outcomeNow(call), now);
     }
 
-    /** What can be said of a call that gets no further attempt. */
+    /** Returns the failure of a call that gets no further attempt. */
     private MusterException outcomeNow(WriteCall call) {
         if (call.ambiguous || call.underway) {
             String where = call.peer == 0 ? "" : " on " + node.nameOf(call.peer);
