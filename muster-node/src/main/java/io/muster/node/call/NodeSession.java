@@ -48,7 +48,7 @@ public final class NodeSession {
     // slot, so a late duplicate cannot resolve another call.
     private final AtomicReferenceArray<@Nullable AtomicLongArray> places =
             new AtomicReferenceArray<>(WINDOW / BLOCK); // Blocks are allocated on first use, because a node may have
-                                                        // many idle groups.
+    // many idle groups.
 
     NodeSession(long id) {
         this.id = id;

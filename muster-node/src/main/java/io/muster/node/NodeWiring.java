@@ -1,0 +1,269 @@
+package io.muster.node;
+
+import io.muster.Host;
+import io.muster.MusterConfig;
+import io.muster.log.LogStore;
+import io.muster.node.call.CallLimiter;
+import io.muster.node.call.GroupLifetime;
+import io.muster.node.call.Request;
+import io.muster.node.client.StatusView;
+import io.muster.node.client.Watches;
+import io.muster.node.env.ContainerContext;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.env.NodeMetrics;
+import io.muster.node.env.NodeThreads;
+import io.muster.node.env.TickClock;
+import io.muster.node.groups.GroupCatalog;
+import io.muster.node.groups.GroupFactory;
+import io.muster.node.groups.GroupReconciler;
+import io.muster.node.groups.GroupTable;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.ShardDirectory;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.peer.AddressBook;
+import io.muster.node.peer.KnownMembers;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodeContext;
+import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.peer.PeerAdmission;
+import io.muster.node.request.NodeRequests;
+import io.muster.node.request.RequestRouter;
+import io.muster.node.snapshots.SnapshotEvents;
+import io.muster.node.snapshots.SnapshotWorker;
+import io.muster.node.state.Applier;
+import io.muster.node.state.ApplierPool;
+import io.muster.node.state.ApplyProgress;
+import io.muster.node.state.SnapshotScheduler;
+import io.muster.node.storage.DiskSpaceMonitor;
+import io.muster.node.storage.ForcedRecovery;
+import io.muster.node.storage.GroupIds;
+import io.muster.node.storage.LogMaintenance;
+import io.muster.node.storage.LogWriter;
+import io.muster.node.storage.NodeStorage;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.RunningNode;
+import io.muster.transport.Transport;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and connects the threads and groups of a node whose storage and transport are open. */
+final class NodeWiring {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+
+    /** The application's state machines, and the context in which they run. */
+    record Application(
+            Map<String, CommandHandler> handlers,
+            Map<String, Supplier<CommandHandler>> kinds,
+            @Nullable GroupCatalog catalog,
+            @Nullable ClassLoader classLoader,
+            ContainerContext container) {}
+
+    /** The components that a {@link StartingNode} already uses, and that the running node takes over. */
+    record Shared(
+            NodeNetwork network,
+            Host host,
+            NodeRequests requests,
+            EventHub events,
+            NodeMetrics metrics,
+            Map<String, Watches> watches) {}
+
+    private final MusterConfig config;
+    private final NodeEnvironment environment;
+    private final RandomGenerator random;
+    private final Application application;
+    private final Shared shared;
+    private final NodeHealth health = new NodeHealth();
+    private final CallLimiter admission;
+    private final TickClock clock;
+
+    NodeWiring(
+            MusterConfig config,
+            NodeEnvironment environment,
+            RandomGenerator random,
+            Application application,
+            Shared shared) {
+        this.config = config;
+        this.environment = environment;
+        this.random = random;
+        this.application = application;
+        this.shared = shared;
+        this.admission = new CallLimiter(config.limits(), environment);
+        this.clock = new TickClock(environment.nanoTime(), config.timing());
+    }
+
+    /** Starts the node, and passes it to {@code first} in the first iteration of its event loop. */
+    RunningNode wire(
+            NodeStorage storage,
+            Map<String, Integer> ids,
+            Transport transport,
+            PeerAdmission peerAdmission,
+            NodeMetadataWriter metadata,
+            Consumer<RunningNode> first) {
+        KnownMembers knownMembers = new KnownMembers();
+        AddressBook addresses =
+                new AddressBook(knownMembers, config, metadata.now().joins());
+        NodeContext context =
+                new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, shared.metrics);
+        NodeSupervisor supervisor = new NodeSupervisor(
+                context, transport, addresses, shared.network.discovery(transport), health, admission, shared.events);
+        NodeLoop loop =
+                new NodeLoop(transport, clock, supervisor, config.limits().queue());
+        loop.route(router(context, loop, metadata));
+        NodeThreads threads = threads(supervisor, loop, storage, context, ids);
+        StatusView view = new StatusView(context, clock, health, threads);
+        GroupFactory maker = new GroupFactory(
+                ids.size(), clock, admission, shared.events, environment, random, health, context, loop, view);
+        Map<String, LocalGroup> localGroups = new LinkedHashMap<>();
+        for (Map.Entry<String, Integer> group : ids.entrySet()) {
+            String name = group.getKey();
+            LocalGroup unit = maker.make(
+                    name,
+                    group.getValue(),
+                    application.handlers.getOrDefault(name, CommandHandler.NONE),
+                    storage.restored(group.getValue()),
+                    new GroupLifetime(name),
+                    Objects.requireNonNull(shared.watches.get(name)));
+            loop.add(unit.driver());
+            localGroups.put(name, unit);
+        }
+        GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
+        NodeComponents parts = new NodeComponents(
+                config,
+                knownMembers,
+                table,
+                health,
+                admission,
+                shared.events,
+                view,
+                shared.metrics,
+                threads,
+                storage.log(),
+                storage.snapshots(),
+                metadata,
+                storage.release(),
+                environment);
+        metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
+        peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
+        ShardDirectory directory = ShardDirectory.open(maker, table, shared.requests, storage);
+        supervisor.begin(parts, reconciler(maker, table, storage), directory);
+        RunningNode node = new NodeRuntime(
+                parts,
+                loop.requests(),
+                shared.requests,
+                new MetricsCollector(parts, transport, context, shared.network),
+                shared.host,
+                directory,
+                shared.network);
+        loop.requests().offer(new Request.Run(() -> first.accept(node)));
+        launch(threads, knownMembers, storage);
+        return node;
+    }
+
+    private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {
+        RequestRouter router = new RequestRouter(
+                context,
+                shared.requests,
+                environment,
+                loop.bell(),
+                metadata.now().life());
+        shared.requests.connect(router);
+        return router;
+    }
+
+    private void launch(NodeThreads threads, KnownMembers knownMembers, NodeStorage storage) {
+        shared.network.warnAboutPeers(names(knownMembers));
+        String warning = ForcedRecovery.warning(storage.identity());
+        if (warning != null) {
+            health.warning(warning);
+            LOG.log(Level.WARNING, warning);
+        }
+        health.security(shared.network::warning);
+        health.running();
+        threads.start();
+        LOG.log(
+                Level.INFO,
+                () -> "node " + config.node().id() + " of cluster "
+                        + config.node().clusterName() + " (" + storage.cluster() + ") has started, members "
+                        + names(knownMembers));
+    }
+
+    private @Nullable GroupReconciler reconciler(GroupFactory maker, GroupTable table, NodeStorage storage) {
+        GroupCatalog known = application.catalog;
+        LocalGroup list = table.staticGroups().get(GroupIds.CATALOG_NAME);
+        if (known == null || list == null) {
+            return null;
+        }
+        known.begin(list.state()::members);
+        return new GroupReconciler(maker, table, known, list, storage, application.kinds);
+    }
+
+    private NodeThreads threads(
+            NodeSupervisor supervisor,
+            NodeLoop loop,
+            NodeStorage storage,
+            NodeContext context,
+            Map<String, Integer> groups) {
+        LogStore log = storage.log();
+        MusterConfig.Snapshots snapshotConfig = config.snapshots();
+        DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, shared.metrics);
+        LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor);
+        LogWriter writer =
+                new LogWriter(log, loop.events(), maintenance.bell()::wake, health::room, fsync -> shared.metrics
+                        .telemetry()
+                        .fsync()
+                        .time(environment::nanoTime, fsync));
+        SnapshotEvents snapshotEvents = new SnapshotEvents(loop.events(), loop.requests(), context);
+        SnapshotWorker snapshotWorker = new SnapshotWorker(
+                storage.snapshots(),
+                SnapshotWorker.pace(snapshotConfig.throttle()),
+                random.nextLong() >>> 2,
+                snapshotEvents);
+        // A simulation must not depend on its machine.
+        int processors = environment.hasSystemThreads() ? Runtime.getRuntime().availableProcessors() : 1;
+        ApplierPool appliers = ApplierPool.of(groups, !application.kinds.isEmpty(), processors, () -> {
+            ApplyProgress applyProgress = new ApplyProgress(environment::nanoTime);
+            SnapshotScheduler scheduler = new SnapshotScheduler(
+                    storage.snapshots(),
+                    snapshotConfig,
+                    snapshotWorker.tasks(),
+                    loop.events(),
+                    shared.metrics,
+                    () -> log.stats().bytes(),
+                    applyProgress);
+            return new Applier(
+                    loop.events(),
+                    shared.metrics,
+                    application.classLoader,
+                    application.container,
+                    storage.snapshots(),
+                    scheduler,
+                    applyProgress);
+        });
+        loop.serve(writer.tasks(), appliers, snapshotWorker);
+        return new NodeThreads(
+                environment.worker(loop, loop.bell(), e -> supervisor.fail(NodeHealth.Part.NODE, e)),
+                environment.worker(writer, writer.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
+                appliers.all().stream()
+                        .map(each ->
+                                environment.worker(each, each.bell(), e -> supervisor.fail(NodeHealth.Part.APPLIER, e)))
+                        .toList(),
+                environment.worker(maintenance, maintenance.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
+                environment.worker(
+                        snapshotWorker, snapshotWorker.bell(), e -> supervisor.fail(NodeHealth.Part.LOG, e)));
+    }
+
+    private static List<String> names(KnownMembers knownMembers) {
+        return knownMembers.members().values().stream().map(MemberInfo::id).toList();
+    }
+}
